@@ -154,8 +154,9 @@ bool only_shifts_load(const Summary& run) {
 
 void add_load_shift(const Summary& run, StayedAvailable& facts) {
   const auto usual = [](const Service& each) { return each.phases["before"].request_rate; };
-  const auto risen = ranking(
-      run.services, [&](const Service& each) { return each.peak_request_rate - usual(each); });
+  const auto risen = ranking(run.services, [&](const Service& each) {
+    return each.peak_request_rate - 1.5 * usual(each);
+  });
   if (risen.empty() || !(risen[0]->peak_request_rate > 1.5 * usual(*risen[0]))) return;
   facts.loaded = risen[0]->name;
   facts.usual_rate = usual(*risen[0]);

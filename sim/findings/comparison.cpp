@@ -204,7 +204,7 @@ class TradeOffs {
     for (Dimension& dimension : dimensions_of(runs)) {
       Standing each(std::move(dimension), runs);
       const auto tells_it = [&](const Standing& earlier) {
-        return !earlier.worse.empty() &&
+        return !earlier.worse.empty() && !(earlier.is_fallback && each.always_shown) &&
                (earlier.topic == each.topic ||
                 (!each.always_shown && earlier.subject() == "availability"));
       };
@@ -243,7 +243,8 @@ class TradeOffs {
       return each.is_harm() && !each.topic.empty() && !each.worse.empty();
     });
     if (const auto shared = shared_harm())
-      found_.insert(differ_in_harm ? found_.end() : found_.begin(), *shared);
+      found_.insert(differ_in_harm || found_.size() >= max_findings ? found_.end() : found_.begin(),
+                    *shared);
     // The price of consistency is paid without any fault, too.
     for (const auto& [first, side] : sides) {
       if (first != nullptr && first->is_harm()) add(side, {}, named(side, true, "latency"));
@@ -451,6 +452,10 @@ void add_class_rows(const ComparedRuns& runs, std::vector<Row>& table) {
       return hot ? wording::whole_percent(hot->requests) + " of requests" : "none";
     });
   }
+  add("first to saturate", [](const Summary& run) {
+    const bool has_parts = run.services.size() > 1 && run.capacity().known();
+    return has_parts ? run.bottlenecks(run.billed_phase())[0].of : "";
+  });
   add("PACELC in this run", [](const Summary& run) -> std::string {
     const summary::Pacelc& measured = run.measured.front();
     if (run.measured.size() != 1 || measured.partition.empty()) return "";
@@ -477,9 +482,11 @@ Comparison compare_runs(const ComparedRuns& runs) {
     found.push_back({.harm = "No clear difference was found in what clients saw.",
                      .chart = "latency",
                      .id = "no_difference"});
-    // It is why more shards bring nothing.
+    // It is why more shards or nodes bring nothing.
     if (const auto& hot = runs.back().summary.diagnosis.sharding.front().hot_shard)
       found.back().caveats = hot_shard_text(*hot);
+    else if (const auto limit = runs.back().summary.limit_in("all"))
+      found.back().caveats = fmt::format(" In {}, {}.", runs.back().name, limit_clause(*limit));
   }
   found[std::min(found.size(), max_findings) - 1].caveats += caveats_of_compared(runs);
   for (std::size_t i = max_findings; i < found.size(); ++i) found[i].is_detail = true;

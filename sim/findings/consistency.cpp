@@ -100,6 +100,7 @@ struct StaleReads {
   std::optional<summary::StaleSource> source;
   Verdicts verdicts;
   std::optional<Episode> episode{};  ///< if that tells the time better than the phase does
+  bool has_cache = false;            ///< Then the store may not be to blame.
   FAULTLINE_FINDING("stale_reads", workload, phase, share, share_before, max_age, source, verdicts,
                     episode)
 
@@ -111,7 +112,8 @@ struct StaleReads {
     // A read right after a write misses it by no time at all.
     if (max_age >= 1e-5) stale += ", by up to " + wording::duration(max_age);
     if (!source)
-      return {wording::sentence(joined_clauses({stale, verdicts.guarantee(), verdicts.others()})),
+      return {wording::sentence(joined_clauses(
+                  {stale, has_cache ? "" : verdicts.guarantee(), verdicts.others()})),
               Tone::bad, "staleness"};
     // The store behind a stale cache is not to blame.
     const std::string checks = joined_clauses(
@@ -263,6 +265,7 @@ std::optional<Finding> finding_of_consistency(const Summary& run, const Episodes
                    phase.staleness.time_max,
                    best != nullptr ? best->stale : std::nullopt,
                    verdicts};
+  facts.has_cache = has_cache(run);
   if (!facts.source && run.diagnosis.stale.contains(workload.name))
     facts.source = run.diagnosis.stale(workload.name);
   // A phase is named after all its faults, harmless or not.

@@ -42,6 +42,11 @@ class DimensionList {
            !any_run([&](const Summary& run) { return run.risk("stale_reads") != risk; });
   }
 
+  /// A cache serves an old value for a moment after a write, which decides no comparison.
+  bool only_trickle_from_caches() const {
+    return any_run(has_cache) && !any_run(std::not_fn(is_trickle));
+  }
+
   void for_each_workload(void (DimensionList::*add_own)()) {
     for (const Workload* each : ranking(
              first_.workloads, [](const Workload& w) { return w.all().operations.value_or(0); })) {
@@ -80,9 +85,22 @@ class DimensionList {
     return {value_of, workload_, phase, path};
   }
 
+  /// Whether one change raised the load, another lowered it again, and nothing else happened.
+  bool is_spike() const {
+    const auto rate = [&](std::size_t i) {
+      const Summary::Phase& phase = first_.phases[i];
+      return first_.workloads[workload_].phases[phase.name].operations / (phase.to - phase.from);
+    };
+    return first_.phases.size() == 3 && first_.faults.size() == 2 &&
+           std::ranges::count(first_.faults, "change", &summary::Fault::kind) == 2 &&
+           rate(1) > 1.2 * std::max(rate(0), rate(2));
+  }
+
   /// Brief if there is only one fault to mean.
   std::string when(const std::string& phase) const {
     if (phase == "before") return whose_ + " without faults";
+    if (is_spike() && phase != "all")
+      return whose_ + (phase == first_.phases[1].name ? " in the spike" : " after the spike");
     if (first_.faults.size() != 1 || !is_during_or_after_fault(phase))
       return whose_ + wording::in_phase(phase);
     const std::string& kind = first_.faults[0].kind;
@@ -150,8 +168,11 @@ class DimensionList {
     longest.always_shown = any_run([&](const Summary& run) { return outage(run) > 0.5; });
     longest.describes = [=, name = workload_](const Summary& run) {
       // Most failures may lie outside it.
-      const double failed = 1 - run.workloads[name].all().served();
-      return outage(run) > failed * (run.duration - run.warmup) / 2;
+      double lost_time = 0;
+      for (const Summary::Phase& each : run.phases)
+        lost_time += (each.to - each.from) *
+                     (1 - run.workloads[name].phases[each.name].served().value_or(1));
+      return outage(run) > lost_time / 2;
     };
     Dimension& served =
         add("availability", "availability" + when(phase), "availability", overall,
@@ -181,8 +202,8 @@ class DimensionList {
     own.min_gap = 0;
     own.always_shown = own.metric.value_of(first_).known();
     const std::string phase = worst_phase(&Requests::stale_fraction);
-    add("stale_fraction", "stale reads" + when(phase), "staleness",
-        metric_in(phase, "stale_fraction"),
+    add("stale_fraction", "stale reads" + when(phase),
+        only_trickle_from_caches() ? "" : "staleness", metric_in(phase, "stale_fraction"),
         {"had no stale read" + whose_, "had fewer stale reads ({})", "had {} stale reads" + whose_})
         .min_gap = 0;
     all_.back().noise = [phase, name = workload_](const Summary& run) {
@@ -211,7 +232,7 @@ class DimensionList {
       const std::string property = property_checked_by(model);
       Dimension& added =
           add("checks", wording::in_words(name),
-              !share_stale_risk() &&
+              !share_stale_risk() && !only_trickle_from_caches() &&
                       any_run([&](const Summary& run) { return level(run) == violated_level; })
                   ? "guarantee"
                   : "",
@@ -292,9 +313,19 @@ class DimensionList {
       const auto fails = [&](const Summary& run) {
         return run.workloads[workload_].phases[slow].served() < 0.99;
       };
-      if (!is_during_or_after_fault(slow) || !any_run(rose) || any_run(fails)) continue;
+      // Load shedding is there to keep the other requests fast.
+      const bool sheds =
+          quantile == "p50" && any_run([](const Summary& run) { return run.total("shed") > 0; });
+      if (!is_during_or_after_fault(slow) || !any_run(rose) || (any_run(fails) && !sheds)) continue;
       Dimension& added = add_latency(quantile + " latency", slow, metric_in(slow, path));
-      added.always_shown = true;
+      added.always_shown = !any_run(fails);
+      // It is fair to compare the latencies of runs that serve about as many requests.
+      double most = 0;
+      for (const ComparedRun& run : runs_)
+        most = std::fmax(most, run.summary.workloads[workload_].phases[slow].served());
+      added.describes = [=, name = workload_](const Summary& run) {
+        return !(run.workloads[name].phases[slow].served() < 0.9 * most);
+      };
       added.is_fallback = quantile == "mean" || quantile == "p90";
     }
     if (any_run([&](const Summary& run) {
@@ -359,8 +390,13 @@ class DimensionList {
               anomalies != (style.type == "counter" && style.better == "less") ||
               !titles.insert(title).second)
             continue;
-          const std::string count = wording::in_words(style.name) + " at " + service.name;
-          const std::string has = anomalies ? "had " + count + " ({})" : "had {} as the " + title;
+          const std::string count =
+              wording::in_words(style.name) +
+              (anomalies && style.name.ends_with("ed") ? " messages at " : " at ") + service.name;
+          const std::string has =
+              anomalies ? "had " + count + " ({})"
+                        : "had " + std::string(count.find_first_of("aeiou") == 0 ? "an " : "a ") +
+                              wording::in_words(style.name) + " of {} at " + service.name;
           Dimension& added = add("counters", title,
                                  style.better.empty() || (anomalies && !is_quoted(style.name))
                                      ? ""

@@ -19,9 +19,7 @@ class OutcomeTable {
     }
     add_metric("availability", "availability");
     // The parts of a chain need the room of what tells little.
-    const auto is_change = [](const summary::Fault& each) { return wording::is_change(each.kind); };
-    if (gauges.empty() || run_.faults.empty() || std::ranges::any_of(run_.faults, is_change))
-      add_metric("goodput", "goodput");
+    if (gauges.empty() || run_.faults.empty()) add_metric("goodput", "goodput");
     add_metric("p50", "latency.p50");
     add_metric("p99", "latency.p99");
     if (gauges.empty() ||
@@ -31,7 +29,10 @@ class OutcomeTable {
     add_metric("degraded", "degraded_fraction");
     if (run_.workloads.size() == 1)
       add_column("delivery p99", true, [&](const Requests& of) { return delivery_in(of.name); });
-    for (const Gauge& each : gauges) add_gauge(each);
+    Names phases;
+    phases.reserve(rows_.size());
+    for (const Requests* each : rows_) phases.push_back(each->name);
+    add_gauge_columns(run_, gauges, phases, table_);
     if (shown > max_workloads)
       table_.notes.push_back(fmt::format("and {} more", shown - max_workloads));
     if (std::ranges::any_of(
@@ -96,13 +97,6 @@ class OutcomeTable {
       if (path == "availability" && cell.value < 0.99) cell.tone = Tone::bad;
       return cell;
     });
-  }
-
-  void add_gauge(const Gauge& gauge) {
-    std::vector<Cell> cells;
-    cells.reserve(rows_.size());
-    for (const Requests* each : rows_) cells.push_back(gauge_cell(run_, gauge, each->name));
-    if (is_telling(gauge, cells)) table_.add_column(gauge.title, cells, true);
   }
 
   /// The p99 of the slowest consumer, from publishing to processing.

@@ -115,6 +115,7 @@ Page page_of_run(const ComparedRun& run, const PageSetup& setup, bool with_detai
   if (Table causes = causes_table(summary); !causes.rows.empty())
     page.tables.push_back(std::move(causes));
   page.remarks = closing_facts(summary);
+  add_clauses(summary, setup, "", page);
   if (with_details) {
     page.details = phase_tables(summary);
     page.details.push_back(load_table(summary));
@@ -136,9 +137,10 @@ Page page_of_comparison(const ComparedRuns& runs, const std::vector<PageSetup>& 
   Page page{"", setups[0], answer.findings};
   std::erase_if(page.setup.phrases, std::not_fn(is_shared));
   page.tables = {{"outcome", "", names, "", answer.table}};
-  add_gauge_rows(runs, setups, page.tables[0]);
+  add_gauge_rows(runs, setups, page);
   bool all_served = true;
   for (std::size_t i = 0; i < runs.size(); ++i) {
+    add_clauses(runs[i].summary, setups[i], "in " + runs[i].name + ", ", page);
     page.timelines.push_back(timeline_of(runs[i].summary, names[i]));
     for (const Timeline::Line& line : page.timelines[i].lines) all_served &= missed(line) == 0;
   }
@@ -146,8 +148,10 @@ Page page_of_comparison(const ComparedRuns& runs, const std::vector<PageSetup>& 
 
   // Different systems differ in too many settings for a short screen.
   constexpr std::size_t three_lines = 280;
-  const bool models_differ = std::ranges::any_of(
-      settings, [](const auto& each) { return each.setting.ends_with(".model"); });
+  const bool models_differ = std::ranges::any_of(settings, [](const auto& each) {
+    return each.setting.ends_with(".model") || each.setting.ends_with(".target") ||
+           each.setting.find(".endpoints.") != std::string::npos;
+  });
   if (const std::string text = settings_text(settings, runs[0].summary);
       models_differ || text.size() > three_lines) {
     for (std::size_t i = 0; i < runs.size(); ++i) {

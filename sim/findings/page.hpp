@@ -14,7 +14,7 @@ namespace faultline::findings {
 /// A metric of one part of a chain, which the short screen shows beside what clients saw.
 struct Gauge {
   std::string service, metric;
-  std::string title;  ///< It names both, as in "redis hits".
+  std::string title;  ///< It is a heading, or a clause with "{}" for the value.
   FAULTLINE_FIELDS(service, metric, title)
 };
 
@@ -22,7 +22,8 @@ struct PageSetup {
   Names phrases{};        ///< They describe the design, its load and its faults.
   std::string command{};  ///< It is empty if it was not recorded.
   std::vector<Gauge> gauges{};
-  FAULTLINE_FIELDS(phrases, command, gauges)
+  std::vector<Gauge> clauses{};  ///< Each is told if its metric is above zero.
+  FAULTLINE_FIELDS(phrases, command, gauges, clauses)
 };
 
 /// The share of requests that were served in equal steps of one run.

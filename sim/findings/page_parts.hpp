@@ -18,11 +18,13 @@ double missed(const Timeline::Line& line);
 
 /// What clients saw, by phase. Without faults it is by kind of request, or by region.
 Table outcome_table(const Summary& run, const std::vector<Gauge>& gauges);
-Cell gauge_cell(const Summary& run, const Gauge& gauge, const std::string& phase);
-/// Whether any of the cells is large enough to explain something.
-bool is_telling(const Gauge& gauge, const std::vector<Cell>& cells);
+/// Appends the gauges that tell something and fit on a screen. Each row has one of the `phases`.
+void add_gauge_columns(const Summary& run, const std::vector<Gauge>& gauges, const Names& phases,
+                       Table& table);
 /// Appends the gauges of compared runs, as they stood during the first fault if there is one.
-void add_gauge_rows(const ComparedRuns& runs, const std::vector<PageSetup>& setups, Table& table);
+void add_gauge_rows(const ComparedRuns& runs, const std::vector<PageSetup>& setups, Page& page);
+/// Tells what the parts of a run did, after the words `lead`.
+void add_clauses(const Summary& run, const PageSetup& setup, const std::string& lead, Page& page);
 Table load_table(const Summary& run);
 /// All metrics by phase: of each workload, its kinds of requests, and each service.
 Tables phase_tables(const Summary& run);

@@ -34,6 +34,9 @@ std::string episode_cause(const Summary& run, const Summary& best,
     const auto main = std::ranges::max_element(causes_in(*each), {}, excess);
     if (!each->reasons.empty() && main->reason != "limit" && !main->text.empty())
       return (main->share < 0.5 ? "in part, " : "") + with_setting(*main);
+    if (const auto& more = each->amplifier; more && each->metastable)
+      return fmt::format("{} kept the load on {} at {} times the usual", more->text, more->of,
+                         wording::rounded(more->factor, 2));
     if (each->limit) return limit_clause(*each->limit);
     if (each->trigger.retransmitted) return "requests waited for TCP to retransmit lost packets";
     return fails ? failure_text(each->delay) : "";
@@ -55,6 +58,34 @@ std::string slower_hop(const Workload::Path& slow, const Workload::Path& fast) {
     }
   }
   return "";
+}
+
+/// The slow requests of an episode explain a mean or a tail, though the median has none of them.
+std::string slow_share(const Summary& run, const summary::ComparedMetric& metric) {
+  for (const Episode* each : run.episodes_in(metric.phase)) {
+    const auto& symptom = each->symptom;
+    if (each->of == metric.of && each->is(SymptomKind::latency) && each->delay.is_decisive() &&
+        symptom.affected > 0.1 * run.workloads[metric.of].phases[metric.phase].operations)
+      return fmt::format("{} of requests took about {}, mostly {}",
+                         wording::whole_percent(symptom.affected / symptom.operations),
+                         wording::duration(symptom.value), place_of_delay(each->delay));
+  }
+  return "";
+}
+
+/// Adds to a cause that the best run answers more reads from a cache.
+std::string with_misses(std::string cause, const Summary& run, const Summary& best) {
+  for (const Service& cache : best.services) {
+    const Measured better = cache.all().numbers("hit_ratio");
+    const Measured own = run.services[cache.name].all().numbers("hit_ratio");
+    if (cause.empty() || !(better > own.value_or(has_cache(run) ? 1 : 0) + 0.02)) continue;
+    return cause + (own.known()
+                        ? fmt::format(", with a hit ratio of {} instead of {}",
+                                      wording::whole_percent(own), wording::whole_percent(better))
+                        : fmt::format(", without {} to answer {} of reads", cache.name,
+                                      wording::whole_percent(better)));
+  }
+  return cause;
 }
 
 std::string latency_cause(const Summary& run, const Summary& best,
@@ -86,8 +117,10 @@ std::string latency_cause(const Summary& run, const Summary& best,
   }
   if (waits.empty()) {
     const auto path = is_tail ? &Workload::Paths::p99 : &Workload::Paths::p50;
-    return slower_hop(slow.latency_by_hop(metric.phase).*path,
-                      fast.latency_by_hop(metric.phase).*path);
+    if (std::string cause = slow_share(run, metric); !cause.empty()) return cause;
+    return with_misses(slower_hop(slow.latency_by_hop(metric.phase).*path,
+                                  fast.latency_by_hop(metric.phase).*path),
+                       run, best);
   }
   const double trip = run.measured.front().region_round_trip;
   const bool is_far = trip > 0 && metric.value_of(run) - metric.value_of(best) > 0.8 * trip &&
@@ -122,8 +155,9 @@ std::string cause_of_price(const Dimension& dimension, const Summary& run, const
     if (busiest[0].resource == "apply_threads")
       return "above that, its leader may still answer, but its replicas fall ever further behind "
              "(apply_threads)";
-    return fmt::format("the limit is {} ({} at this load)", busiest[0].of,
-                       resource_in_use(busiest[0]));
+    return with_misses(fmt::format("the limit is {} ({} at this load)", busiest[0].of,
+                                   resource_in_use(busiest[0])),
+                       run, best);
   }
   if (topic == "losses") {
     if (!(run.total("lost_writes") > 0)) return metric.path.empty() ? run.risk("lost_writes") : "";

@@ -52,10 +52,10 @@ class RunFindings {
     add(own_writes, answer, answer);
     const auto consistency = finding_of_consistency(run_, stale_);
     add(consistency,
-        own_writes && (own_writes->tone == Tone::bad || stale == 0)        ? Rank::detail
-        : consistency && consistency->id == "stale_reads" && is_trickle()  ? Rank::trifle
-        : data_may_lead && !is_outage && !(stale < worst.symptom.affected) ? Rank::data
-                                                                           : Rank::harm,
+        own_writes && (own_writes->tone == Tone::bad || stale == 0)           ? Rank::detail
+        : consistency && consistency->id == "stale_reads" && is_trickle(run_) ? Rank::trifle
+        : data_may_lead && !is_outage && !(stale < worst.symptom.affected)    ? Rank::data
+                                                                              : Rank::harm,
         Rank::overview);
     for (const Finding& each : monitored) {
       const bool leads = !worst.limit && (failures < 10 || each.rank == Rank::anomaly);
@@ -116,14 +116,6 @@ class RunFindings {
   bool is_slight(const Episode& each) const {
     return each.is(SymptomKind::latency) && !each.limit && !(each.symptom.outage > 0) &&
            loses_nodes(run_) && each.symptom.value - each.symptom.usual < 0.005;
-  }
-
-  /// Whether hardly any reads were stale, and those only by a moment.
-  bool is_trickle() const {
-    return std::ranges::none_of(run_.workloads, [](const Workload& each) {
-      return (each.stalest_phase().stale_fraction > 0.001 && each.all().stale_reads >= 3) ||
-             each.all().staleness.time_max > 0.1;
-    });
   }
 
   bool hits_a_store() const {
@@ -223,6 +215,13 @@ class RunFindings {
 };
 
 }  // namespace
+
+bool is_trickle(const Summary& run) {
+  return std::ranges::none_of(run.workloads, [](const Workload& each) {
+    return (each.stalest_phase().stale_fraction > 0.001 && each.all().stale_reads >= 3) ||
+           each.all().staleness.time_max > 0.1;
+  });
+}
 
 Findings whole_findings_of_run(const Summary& run) { return RunFindings(run).all(); }
 

@@ -146,6 +146,11 @@ Findings findings_of_monitors(const Summary& run, double unserved) {
   return findings;
 }
 
+bool has_cache(const Summary& run) {
+  return std::ranges::any_of(
+      run.services, [](const Service& each) { return each.all().numbers("hit_ratio").known(); });
+}
+
 std::optional<Finding> finding_of_rejections(const Summary& run) {
   for (const Service& each : run.services) {
     const Measured rate = each.all().request_rate;

@@ -1,6 +1,8 @@
 // Who was served when.
 #include <set>
 
+#include <fmt/ranges.h>
+
 #include "sim/findings/page_parts.hpp"
 #include "sim/findings/topics.hpp"
 
@@ -15,6 +17,29 @@ std::string shortened(const std::string& name) {
   std::size_t end = max_name_length - 3;
   while (end > 0 && (static_cast<unsigned char>(name[end]) & 0xC0U) == 0x80U) --end;
   return name.substr(0, end) + "...";
+}
+
+/// Of each chain, keeps the parts and settings that some other chain lacks.
+Names distinguishing_words(const Names& chains) {
+  std::vector<Names> words;
+  for (const std::string& chain : chains) {
+    Names& own = words.emplace_back(1);
+    for (const char each : chain) {
+      if (each == '+' || each == ':' || each == ',')
+        own.emplace_back();
+      else
+        own.back() += each;
+    }
+  }
+  Names names;
+  for (Names own : words) {
+    std::erase_if(own, [&](const std::string& word) {
+      return std::ranges::all_of(
+          words, [&](const Names& other) { return std::ranges::count(other, word) > 0; });
+    });
+    names.push_back(own.empty() ? chains[names.size()] : fmt::format("{}", fmt::join(own, ",")));
+  }
+  return names;
 }
 
 std::string place_label(const Workload& workload, const Names& places) {
@@ -34,7 +59,9 @@ Names short_names(const ComparedRuns& runs) {
   whole.reserve(runs.size());
   for (const ComparedRun& run : runs) whole.push_back(run.name);
   const auto is_long = [](const std::string& name) { return name.size() > max_name_length; };
-  Names names = whole;
+  const bool are_chains = whole.back().find('+') != std::string::npos;
+  Names names =
+      are_chains && std::ranges::any_of(whole, is_long) ? distinguishing_words(whole) : whole;
   while (std::ranges::any_of(names, is_long)) {
     const std::string lead = names[0].substr(0, names[0].find_first_of(":,+.=") + 1);
     const auto has_lead = [&](const std::string& name) { return name.starts_with(lead); };

@@ -109,5 +109,9 @@ Findings findings_of_replicas(const Summary& run);
 /// Without the hot shard of a service that is a limit, which goes with that limit.
 Findings findings_of_shards(const Summary& run);
 Findings findings_of_tcp(const Summary& run);
+/// Whether hardly any reads were stale, and those only by a moment.
+bool is_trickle(const Summary& run);
+/// Whether any service has a hit ratio.
+bool has_cache(const Summary& run);
 
 }  // namespace faultline::findings

@@ -220,7 +220,10 @@ def latency_ranges(folder: str, warmup: float) -> dict[str, tuple[float, float]]
 
 @law("5a", "sides without a clear difference have the same harms and latencies")
 def no_difference(it: Case) -> Claims:
-    if "no_difference" not in Findings(it.comparison):
+    # A projected capacity is no difference in what clients saw.
+    named = {item["metric"] for each in Findings(it.comparison).every("trade_off")
+             for item in each.get("gains", []) + each.get("prices", [])}
+    if named - {"capacity (projected)", "nodes"}:
         return
     rival = json.loads(output("run", it.rival, *it.options, "-j", "1", "--json", "--out", "rival",
                               "--no-report"))

@@ -21,36 +21,36 @@ inline constexpr EventKind size_ordered = samples_of("size ordered");
 
 namespace reasons {
 inline constexpr Reason shrunk_by_cpu{Reason::Role::change,
-                                      "CPU utilisation under target made the autoscaler {service} "
+                                      "CPU utilisation under target made the autoscaler "
                                       "scale the nodes of {upstream} down to {number}",
                                       "cooldown_down", R"("1h")"};
 inline constexpr Reason shrunk_by_load{Reason::Role::change,
-                                       "load under target made the autoscaler {service} scale the "
+                                       "load under target made the autoscaler scale the "
                                        "nodes of {upstream} down to {number}",
                                        "cooldown_down", R"("1h")"};
 inline constexpr Reason resized{
     Reason::Role::change,
-    "the autoscaler {service} restarted {upstream} to set its cores per node to {number}",
-    "startup_time", "x0.5"};
+    "the autoscaler restarted {upstream} to set its cores per node to {number}", "startup_time",
+    "x0.5"};
 inline constexpr Reason grown{Reason::Role::change,
-                              "the autoscaler {service} was behind the load: it scaled the nodes "
+                              "the autoscaler was behind the load: it scaled the nodes "
                               "of {upstream} up to {number}, but new nodes take time to start",
                               "startup_time", "x0.5", "behind the load"};
 inline constexpr Reason grown_in_steps{
     Reason::Role::change,
-    "the autoscaler {service} was behind the load: it took several steps to scale {upstream} up to "
+    "the autoscaler was behind the load: it took several steps to scale {upstream} up to "
     "{number} nodes, since utilisation stops at 100 %, and each step waits for its nodes to start",
     "startup_time", "x0.5", "behind the load"};
 inline constexpr Reason cooling_down{Reason::Role::change,
-                                     "the autoscaler {service} was behind the load: its "
+                                     "the autoscaler was behind the load: its "
                                      "stabilization window held {upstream} at a size of {number}",
                                      "cooldown_up", R"("0s")", "behind the load"};
 inline constexpr Reason rate_limited{Reason::Role::change,
-                                     "the autoscaler {service} was behind the load: its rate limit "
+                                     "the autoscaler was behind the load: its rate limit "
                                      "had let {upstream} grow only to a size of {number}",
                                      "scale_up_step", "x4", "behind the load"};
 inline constexpr Reason capped{Reason::Role::change,
-                               "the autoscaler {service} was behind the load: it held {upstream} "
+                               "the autoscaler was behind the load: it held {upstream} "
                                "at its maximum size of {number}",
                                "max_size", "x2", "behind the load"};
 }  // namespace reasons

@@ -146,12 +146,13 @@ bool may_queue_behind_blocked(const Episode& episode) {
            episode.delay->charge.resource.kind->name == resources::locks.name));
 }
 
-/// Whether the episode's delay already says all that these do: that a service did not answer.
+/// Whether the episode's delay already says all that these do: that a service did not answer
+/// another.
 bool repeat_delay(const Run& run, const Episode& episode, std::span<const BlockedAttempt> blocked) {
   return episode.delay && std::ranges::all_of(blocked, [&](const BlockedAttempt& each) {
            const Charge& charge = episode.delay->charge;
            return each.is_misdirected && each.obstacle.setting.empty() &&
-                  charge.kind == Charge::Kind::unreachable &&
+                  each.parent != RequestSpan::root && charge.kind == Charge::Kind::unreachable &&
                   charge.resource.of == run.recorder().service_of(each.peer);
          });
 }

@@ -96,7 +96,7 @@ Json translate_setting(const std::string& name, const Json& entry, const Json& v
   for (Json& each : settings) {
     const std::string pattern = shown_value(each);
     if (pattern == "*+1") {
-      each = value.is_number_unsigned() ? Json(value.get<std::uint64_t>() + 1) : value;
+      each = value.is_number_integer() && value >= 0 ? Json(value.get<std::uint64_t>() + 1) : value;
     } else if (pattern.starts_with('*')) {
       each = pattern.size() > 1 && value.is_number() ? Json(text + pattern.substr(1)) : value;
     }

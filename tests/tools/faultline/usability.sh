@@ -35,7 +35,7 @@ for command in "${commands[@]}"; do
   expect 0 "$command" --help
   fits
   says "example: faultline $command"
-  sed -n '/^Options/,/^$/p' out | grep -oP '^  \K\S+' | tr , '\n' | sort > "flags-$command"
+  grep -oP '^  \K-\S+' out | tr , '\n' | sort > "flags-$command"
 done
 
 # ---- init and models -----------------------------------------------------------------------------

@@ -7,7 +7,6 @@ import {basename, join} from 'node:path';
 import {test} from 'node:test';
 
 import {Draft} from '../../../tools/lab/page/editor/draft.mjs';
-import {application, cache, database, parts} from '../../../tools/lab/page/editor/parts.mjs';
 import {removeService} from '../../../tools/lab/page/editor/removal.mjs';
 import {applyEdit, parse, swapItems} from '../../../tools/lab/page/editor/text.mjs';
 import {addService, keepCachesValid} from '../../../tools/lab/page/editor/wiring.mjs';
@@ -20,13 +19,17 @@ const presets = Object.fromEntries(
     JSON.parse(read(root, 'presets', name)),
   ]),
 );
+const catalog = {presets, parts: JSON.parse(read(root, 'tools/starters/parts.json'))};
+const partsOf = (chain) => chain.split('+').map((key) => build().part(key));
+const [application, cache, database] = partsOf('app+cache+postgres');
+const work = 'lognormal(1.5ms, 0.8)';
 const cached = {
-  get: [{work: '1ms'}, {get: 'redis', on_miss: [{get: 'db'}, {put: 'redis'}]}],
-  put: [{work: '2ms'}, {put: 'db'}, {delete: 'redis'}],
+  get: [{work}, {get: 'redis', on_miss: [{get: 'db'}, {put: 'redis'}]}],
+  put: [{work}, {put: 'db'}, {delete: 'redis'}],
 };
 
 function build(...entries) {
-  const draft = new Draft({}, presets);
+  const draft = new Draft({}, catalog);
   for (const part of entries) addService(draft, part);
   return draft;
 }
@@ -55,7 +58,7 @@ test('each palette entry is valid alone, in a design, and after its removal', (t
     keepCachesValid(draft);
     writeFileSync(join(folder, `${name}.json`), JSON.stringify(draft.scenario));
   };
-  for (const part of Object.values(parts).flat()) {
+  for (const part of build().palette()) {
     write(`${part.title}-alone`, build(part));
     const draft = build(application, database, cache, part);
     write(`${part.title}-added`, draft);
@@ -63,6 +66,26 @@ test('each palette entry is valid alone, in a design, and after its removal', (t
     write(`${part.title}-removed`, draft);
   }
   execFileSync(program, ['validate', ...readdirSync(folder)], {cwd: folder, stdio: 'pipe'});
+});
+
+test('the palette wires parts as a chain does', (t) => {
+  const folder = mkdtempSync(join(tmpdir(), 'lab-chains-'));
+  t.after(() => rmSync(folder, {recursive: true}));
+  const wiring = ({services, workloads}) => [
+    workloads.clients.target,
+    Object.keys(services)
+      .sort()
+      .map((name) => [name, services[name].upstream, services[name].endpoints]),
+  ];
+  for (const [chain, clicks] of [
+    ['limiter+lb+app+redis+postgres', 'app+postgres+cache+load_balancer+rate_limiter'],
+    ['redis+postgres', 'postgres+cache'],
+    ['nginx+autoscaler+app+kafka+worker', 'app+kafka+worker+nginx+kubernetes-hpa'],
+  ]) {
+    execFileSync(program, ['init', chain], {cwd: folder, stdio: 'pipe'});
+    const typed = JSON.parse(read(folder, `${chain}.json`));
+    assert.deepEqual(wiring(build(...partsOf(clicks))), wiring(typed));
+  }
 });
 
 test('the order of adding does not change a cached design', () => {

@@ -5,6 +5,7 @@
 
 #include "tools/faultline/what_if/names.hpp"
 #include "tools/faultline/what_if/question.hpp"
+#include "tools/faultline/what_if/wiring.hpp"
 
 namespace faultline::what_if {
 
@@ -28,8 +29,10 @@ std::string axis_key(const Json& scenario, const std::string& name) {
       return pointer_to("/workloads", workloads.begin().key()) + "/arrivals/" + kind;
   }
   const Shorthand* const option = find_shorthand(name);
-  if (option == nullptr || is_one_of(name, {"nodes", "shards", "duration"}))
-    return pointer_of(scenario, name);
+  if (option == nullptr || is_one_of(name, {"nodes", "shards", "duration"})) {
+    const std::string pointer = pointer_of(scenario, name);
+    return pointer != name && decides_wiring(scenario, pointer) ? "--" + name : pointer;
+  }
   return std::string("--") + option->name;
 }
 

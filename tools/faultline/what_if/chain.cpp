@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "models/catalog.hpp"
 #include "sim/core/plain_text.hpp"
 #include "sim/experiment/refuse.hpp"
 #include "sim/summary/look_up.hpp"
@@ -50,18 +51,33 @@ Link link_with(const Part& part, const std::string& typed) {
 /// A link of the part that a name from the catalogue stands for.
 Link usual_link(const std::string& name) { return link_of(name).value_or(Link()); }
 
-/// Whether a part of this role, or the "end", may come after the links of `chain`.
-bool may_follow(const Chain& chain, const std::string& role) {
-  std::vector<std::string> roles{"clients"};
-  for (const Link& each : chain) {
-    if (each.part.role != "controller") roles.push_back(each.part.role);
-  }
-  // An application reads its cache itself, and so can also publish.
-  if (role == "broker" && roles.back() == "cache" && roles[roles.size() - 2] == "application")
-    return true;
-  if (role == "end" && std::ranges::count(roles, "cache") > 0) return roles.back() == "store";
-  return std::ranges::count(catalogue()["roles"][roles.back()]["precedes"], Json(role)) > 0;
+/// Whether a part may come after the links of `chain`, which has no controllers. A part with the
+/// role "end" stands for none.
+bool may_follow(const Chain& chain, const Part& next) {
+  const auto role_from_end = [&](std::size_t steps) {
+    return steps <= chain.size() ? chain[chain.size() - steps].part.role : "clients";
+  };
+  const auto writes_through = [](const std::string& each) {
+    return each.starts_with("write_policy=write");
+  };
+  const std::string last = role_from_end(1);
+  // An application reads such a cache itself, and so makes the next call too.
+  const bool is_aside = last == "cache" && role_from_end(2) == "application" &&
+                        std::ranges::none_of(chain.back().settings, writes_through);
+  if (next.role == "broker" && is_aside) return true;
+  if (next.role == "end" &&
+      std::ranges::any_of(chain, [](const Link& each) { return each.part.role == "cache"; }))
+    return last == "store";
+  // Only an application turns a write into a transaction.
+  if (next.role == "store" &&
+      !next.model->serves(next.model->make_parameters().get(), OperationKind::put))
+    return is_aside || last == "application";
+  if (last == "broker" && next["consumes"].is_string())
+    return next["consumes"] == std::string(chain.back().part.model->name());
+  return std::ranges::count(catalogue()["roles"][last]["precedes"], Json(next.role)) > 0;
 }
+
+Part end_of_chain() { return {"", "end", nullptr, {}}; }
 
 /// Says why a chain makes no sense, or nothing if it does.
 std::string flaw_of(const Chain& chain) {
@@ -74,43 +90,49 @@ std::string flaw_of(const Chain& chain) {
       if (!scaled_by(chain, i)) return name + " must stand beside the app or worker that it scales";
       continue;
     }
-    if (!may_follow(before, chain[i].part.role))
+    if (!may_follow(before, chain[i].part))
       return before.empty() ? name + " cannot come first"
                             : fmt::format("a request does not go from {} to {}",
                                           name_in(before.back().typed), name);
     before.push_back(chain[i]);
   }
-  return may_follow(before, "end") ? "" : "something must follow " + name_in(before.back().typed);
+  return may_follow(before, end_of_chain())
+             ? ""
+             : "something must follow " + name_in(before.back().typed);
 }
 
 /// Puts the parts into the usual order, adds those that are missing, and drops those that cannot
 /// follow.
-Chain repaired(const Chain& given) {
+Chain repaired(Chain given) {
+  const auto is_store = [](const Link& each) { return each.part.role == "store"; };
+  for (Link& each : given) {
+    if (each.part["before_another"].is_string() && std::ranges::count_if(given, is_store) > 1)
+      each.part = usual_link(each.part["before_another"]).part;
+  }
   Chain chain;
-  const auto make_room_for = [&](const std::string& role) {
-    for (const auto& [other, rules] : catalogue()["roles"].items()) {
-      if (may_follow(chain, role) || !rules.contains("usual") || !may_follow(chain, other))
-        continue;
-      chain.push_back(usual_link(rules["usual"]));
-      if (!may_follow(chain, role) && other != "consumer") chain.pop_back();
+  const auto make_room_for = [&](const Part& next) {
+    for (const Json& role : catalogue()["roles"]) {
+      if (may_follow(chain, next) || !role.contains("usual")) continue;
+      const Link usual = usual_link(role["usual"]);
+      if (!may_follow(chain, usual.part)) continue;
+      chain.push_back(usual);
+      if (!may_follow(chain, next) && usual.part.role != "consumer") chain.pop_back();
     }
-    return may_follow(chain, role);
+    return may_follow(chain, next);
   };
+  std::erase_if(given, [](const Link& each) { return each.part["chains"] == false; });
   for (const auto& role : catalogue()["roles"].items()) {
     for (const Link& each : given) {
-      if (each.part.role == role.key() && each.part["chains"] != false &&
-          role.key() != "controller" && make_room_for(role.key()))
-        chain.push_back(each);
+      if (each.part.role == role.key() && make_room_for(each.part)) chain.push_back(each);
     }
   }
-  make_room_for("end");
+  make_room_for(end_of_chain());
+  const auto controller =
+      std::ranges::find(given, "controller", [](const Link& each) { return each.part.role; });
+  const auto scaled =
+      std::ranges::find_if(chain, [](const Link& each) { return each.part["scales"] == true; });
+  if (controller != given.end() && scaled != chain.end()) chain.insert(scaled, *controller);
   return chain;
-}
-
-std::string text_of(const Chain& chain) {
-  std::vector<std::string> words;
-  for (const Link& each : chain) words.push_back(each.typed);
-  return fmt::format("{}", fmt::join(words, "+"));
 }
 
 Chain typed_chain(const std::string& word) {
@@ -160,7 +182,20 @@ std::vector<std::string> settings_in(std::string word) {
   return settings;
 }
 
+std::string text_of(const Chain& chain) {
+  std::vector<std::string> words;
+  for (const Link& each : chain) words.push_back(each.typed);
+  return fmt::format("{}", fmt::join(words, "+"));
+}
+
 bool has_several_parts(const std::string& word) { return split_parts(word).size() > 1; }
+
+bool is_of_chain(const Json& scenario) {
+  const std::string name = string_at(scenario, {"name"});
+  const auto first = find_part(name_in(name));
+  return first && (has_several_parts(name) ||
+                   (first->role == "application" && member_at(scenario, {"services"}).size() == 1));
+}
 
 std::optional<Link> link_of(const std::string& word) {
   const auto part = find_part(name_in(word));
@@ -174,8 +209,7 @@ Chain chain_of(const std::string& word, bool beside_chain) {
     if (const std::string flaw = flaw_of(chain); !flaw.empty())
       refuse(word, fmt::format("{} (try {})", flaw, text_of(repaired(chain))));
   } else if (const auto lone = link_of(word); lone && beside_chain) {
-    if (lone->part["chains"] != false && lone->part.role != "controller")
-      chain = repaired(typed_chain(word));
+    if (lone->part["chains"] != false) chain = repaired(typed_chain(word));
   } else if (lone) {
     for (const auto& [service, name] : lone->part["alone"].items()) {
       chain.push_back(name == lone->part.name ? *lone : Link{usual_link(name).part, ""});

@@ -26,12 +26,17 @@ std::vector<std::string> settings_in(std::string word);
 /// Whether the word has several parts. A "+" inside a value, as in "erasure_code=6+3", joins none.
 bool has_several_parts(const std::string& word);
 
+/// Whether a scenario is named after a chain of several parts, or is a lone app.
+bool is_of_chain(const Json& scenario);
+
 /// Reads one part with its settings. There is no link if the word names no part.
 std::optional<Link> link_of(const std::string& word);
 
 /// The chain that a word stands for, which is empty for a lone store, an example or an unknown
 /// name. A lone part that is compared `beside_chain` is a chain too. Throws BadInput.
 Chain chain_of(const std::string& word, bool beside_chain = false);
+
+std::string text_of(const Chain& chain);
 
 /// The position of the link that the controller at `position` scales, if there is one beside it.
 std::optional<std::size_t> scaled_by(const Chain& chain, std::size_t position);

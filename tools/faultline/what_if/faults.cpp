@@ -59,8 +59,8 @@ class IncidentReader {
           });
       if (messaging != scenario_.services.end()) {
         found.push_back(messaging->node_name(0));
-      } else if (const auto count =
-                     list_position(is_one_of(word, {"node", "broker"}) ? "1" : word)) {
+      } else if (const auto count = list_position(
+                     is_one_of(word, {"node", "broker", "coordinator"}) ? "1" : word)) {
         add_nodes(*count, found);
       } else if (word == "zone" || word == "region") {
         const Topology& topology = scenario_.topology;

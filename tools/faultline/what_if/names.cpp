@@ -138,7 +138,11 @@ std::string store_meant(const std::string& word) {
   const std::string name = word.substr(0, word.find(':'));
   if (const auto own = word_meant(name, starter_names())) return *own + word.substr(name.size());
   const auto other = find_other_store(name);
-  if (!other) return word;
+  if (!other) {
+    const auto part = find_part(name);
+    const bool has_example = part && std::ranges::count(starter_names(), part->name) > 0;
+    return has_example ? part->name + word.substr(name.size()) : word;
+  }
   if (other->alias_of.empty()) refuse(name, other->message);
   announce_alias(*other);
   return other->alias_of + word.substr(name.size());
@@ -229,10 +233,7 @@ std::string pointer_of(const Json& scenario, const std::string& name) {
       return;
     }
   };
-  const std::string title = string_at(scenario, {"name"});
-  const bool is_chain = has_several_parts(title)
-                            ? link_of(title.substr(0, title.find('+'))).has_value()
-                            : member_at(scenario, {"services"}).size() == 1;
+  const bool is_chain = is_of_chain(scenario);
   std::vector<std::string> preferred;  // It is a main setting of these services.
   for (const auto& [owner, service] : member_at(scenario, {"services"}).items()) {
     const Model* const model = model_in(scenario, service);
@@ -299,7 +300,10 @@ std::string counted_service(const Json& scenario, const std::string& example) {
   const Model* const model = model_in(scenario, member_at(scenario, {"services", own}));
   const bool is_cache =
       model != nullptr && implements(*model, Flushable::interface_name) && !model->finds_copies();
-  return is_cache ? own : main_service(scenario, example);
+  const bool is_sized = !own.empty() &&
+                        string_at(scenario, {"name"}).starts_with(own + ":nodes=") &&
+                        find_part(own).value_or(Part())["alone"].is_object();
+  return is_cache || is_sized ? own : main_service(scenario, example);
 }
 
 std::vector<std::string> setting_names() {

@@ -43,7 +43,8 @@ std::string main_service(const Json& scenario, const std::string& example);
 /// Gives each replica of a named store a host, unless its shards share a process or it has "hosts".
 void dedicate_hosts(Document& store, bool will_have_shards = false);
 
-/// Whose nodes an option counts: in the example of a cache that is the cache, else main_service().
+/// Whose nodes an option counts: in the example of a cache that is the cache, in "worker:nodes=5"
+/// the worker, else main_service().
 std::string counted_service(const Json& scenario, const std::string& example);
 
 /// Those of all models, for completion.

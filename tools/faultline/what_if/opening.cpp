@@ -16,8 +16,10 @@
 #include "sim/summary/look_up.hpp"
 
 #include "tools/faultline/commands/starters.hpp"
+#include "tools/faultline/terminal/console.hpp"
 #include "tools/faultline/what_if/names.hpp"
 #include "tools/faultline/what_if/question.hpp"
+#include "tools/faultline/what_if/setup.hpp"
 #include "tools/faultline/what_if/wiring.hpp"
 
 namespace faultline::what_if {
@@ -41,6 +43,24 @@ void Question::open(const std::vector<std::string>& compared) {
   const auto link = link_of(word_);
   const bool is_part = link && link->configuration.empty() && !word_meant(base, starter_names());
   open_example(is_part ? link->part.name : base);
+  if (link) share_load(*link, compared);
+}
+
+/// The examples of two brokers, or of two balancers, are compared at the lower of their loads.
+void Question::share_load(const Link& own, const std::vector<std::string>& compared) {
+  for (const std::string& word : compared) {
+    const auto other = names_file(word) ? std::nullopt : link_of(word);
+    if (!other || other->part.name == own.part.name || other->part.role != own.part.role ||
+        own.part.role == "store")
+      continue;
+    const double load = total_load(Question(other->part.name, {}).read());
+    if (load > 0 && load < total_load(read()))
+      set_workloads({"load", fmt::format("{}/s", load), Layer::workload, word_});
+    if (word_ == compared.front() && word == compared.back() && !own.part.entry.contains("example"))
+      console().warn(fmt::format(
+          "{} and {} bring different services. A chain gives both the same, as in {}.", word_, word,
+          own.part.role == "broker" ? "app+" + word + "+worker" : text_of(chain_of(word, true))));
+  }
 }
 
 void Question::open_example(const std::string& base) {
@@ -109,7 +129,7 @@ std::vector<std::string> Question::regions() {
 }
 
 void Question::open_chain(const std::vector<std::string>& compared) {
-  Chain all;
+  Chain all = compared.empty() ? chain_ : Chain();
   for (const std::string& word : compared) {
     if (!names_file(word))
       std::ranges::copy(chain_of(word, std::ranges::any_of(compared, names_chain)),
@@ -118,7 +138,17 @@ void Question::open_chain(const std::vector<std::string>& compared) {
   for (const Link& link : chain_) store_meant(link.typed);  // It announces an alias.
   const auto lone = names_chain(word_) ? std::nullopt : link_of(word_);
   Json scenario = {{"name", lone && lone->configuration.empty() ? lone->part.name : word_}};
-  scenario.update(scenario_of(chain_, compared.empty() ? chain_ : all, regions()));
+  // The user's own regions and distribution of keys replace those of the catalogue.
+  if (given("/topology") != nullptr || given("/topology/regions") != nullptr) {
+    for (Link& each : all) each.part.entry.erase("edge");
+  }
+  scenario.update(scenario_of(chain_, all, regions()));
+  for (const std::string kind : {"uniform", "latest", "hotspot"}) {
+    if (std::ranges::any_of(given_, [&](const Given& each) {
+          return each.name.starts_with("/workloads/clients/keys/" + kind);
+        }))
+      scenario["workloads"]["clients"]["keys"].erase("zipfian");
+  }
   document_ = Document::parse(scenario.dump(), word_);
 }
 

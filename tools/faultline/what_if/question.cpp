@@ -178,7 +178,8 @@ double Question::longest_timer(const Scenario& calm) const {
     return link != chain_.end() && each.value.find(',') == std::string::npos &&
            !link->part.model->keeps_data() && !link->part.model->consumes();
   };
-  // A fault of a chain's stateless parts only has to outlast health checks, by about 10 s.
+  // A fault of a chain's stateless parts only has to outlast health checks, by about 10 s, and
+  // autoscalers.
   const bool is_brief = !chain_.empty() && std::ranges::all_of(given_, needs_no_failover);
   double timer = 5;
   for (const ServiceSettings& service : calm.services) {
@@ -187,6 +188,9 @@ double Question::longest_timer(const Scenario& calm) const {
     if (!is_brief) {
       timer =
           std::max(timer, cap::longest_timer_of(cap::store_in(document_.root(), calm, service)));
+    } else if (settings.contains("start_up") && settings.contains("every")) {
+      timer = std::max(timer, seconds(parse_duration(string_at(settings, {"start_up"})) +
+                                      parse_duration(string_at(settings, {"every"}))));
     } else if (const std::string every = string_at(settings, {"check_every"}); !every.empty()) {
       timer = std::max(
           timer, std::ceil(seconds(parse_duration(every)) * settings.value("check_fall", 1.0) / 2));
@@ -338,7 +342,9 @@ void Question::add_incident(const Given& option, const Scenario& calm) {
                                    ends ? "+" + span_text(length) : ""));
   // After a silence, TCP may wait as long again before it retransmits.
   const double recovery = std::max(timer_ + 20, option.name == "crash" || !lasts ? 0 : length + 10);
-  end_ = std::max(end_, at + length + (only_adds_load ? std::min(duration, 20.0) : recovery));
+  const double adaptation =
+      std::max(std::min(duration, 20.0), chain_.empty() || ends ? 0 : 2 * timer_);
+  end_ = std::max(end_, at + length + (only_adds_load ? adaptation : recovery));
   if (incident.entry.is_null()) return;
   Json entry = {{"at", span_text(at)}};
   if (lasts) entry["for"] = span_text(length);
@@ -355,7 +361,11 @@ void Question::add_incident(const Given& option, const Scenario& calm) {
 
 /// A driver with a list of hosts stays with one replica, whereas a fleet of clients uses them all.
 void Question::spread_replica_reads() {
-  const std::string client = "/workloads/clients/client";
+  const auto caller = std::ranges::find_if(chain_, [&](const Link& each) {
+    return member_at(document_.root(), {"services", each.service, "client"}) == "driver";
+  });
+  const std::string client = caller == chain_.end() ? "/workloads/clients/client"
+                                                    : "/services/" + caller->service + "/client";
   const Json& db = member_at(document_.root(), {"services", "db"});
   const Preset* const preset = find_preset(string_at(db, {"preset"}));
   if (preset == nullptr || !preset->driver || options_.contains(client) ||
@@ -373,7 +383,7 @@ void Question::finish(double timer, const std::optional<std::uint64_t>& seed) {
   if (seed) document_.set("/seed", std::to_string(*seed));
   if (names_file(word_) && !has(Layer::workload) && !has(Layer::cluster) && !has(Layer::incident))
     return;
-  if (is_store_) spread_replica_reads();
+  if (is_store_ || !chain_.empty()) spread_replica_reads();
   if (!is_resumed_ && !names_file(word_)) spread_over_zones(document_, read());
   const Scenario calm = read();
   const std::vector<std::string> setup = setup_of(calm, false, !chain_.empty());
@@ -407,8 +417,11 @@ findings::PageSetup Question::outline(const Scenario& scenario) const {
   // The last is the length of the run, which a timeline shows.
   for (std::size_t i = setup_phrases_; i + 1 < assumptions_.size(); ++i)
     phrases.push_back(assumptions_[i]);
-  const bool has_parts = !is_store_ && !names_file(word_) && (!chain_.empty() || link_of(word_));
-  return {phrases, "", has_parts ? gauges_of(scenario) : std::vector<findings::Gauge>()};
+  findings::PageSetup setup{phrases};
+  if (names_file(word_) || (chain_.empty() && !link_of(word_))) return setup;
+  if (!is_store_) setup.gauges = gauges_of(scenario, "metrics");
+  setup.clauses = gauges_of(scenario, "clauses");
+  return setup;
 }
 
 /// A problem with what an option has set is reported as a problem with that option.

@@ -11,6 +11,7 @@
 #include "sim/scenario/cluster/cluster.hpp"
 #include "sim/scenario/workload/arrivals.hpp"
 #include "sim/scenario/workload/workload.hpp"
+#include "sim/summary/look_up.hpp"
 
 #include "tools/faultline/what_if/parts.hpp"
 
@@ -20,13 +21,11 @@ namespace {
 /// Fills in a part's phrase, such as "{name} on {nodes} nodes". A time is given by its mean. The
 /// phrase is empty if the service lacks a setting.
 std::string size_phrase(const ServiceSettings& service, Json settings) {
-  std::string text = part_of(settings)
-                         .value_or(Part{.name = "", .role = "", .entry = Json::object()})
-                         .entry.value("assumes", "");
+  std::string text = string_at(part_of(settings).value_or(Part()).entry, {"assumes"});
   settings["name"] = service.name;
   for (std::size_t open = 0; (open = text.find('{')) != std::string::npos;) {
     const std::string key = text.substr(open + 1, text.find('}') - open - 1);
-    if (!settings.contains(key)) return "";
+    if (!settings.contains(key) || settings[key] == "0s") return "";
     const Json& value = settings[key];
     text.replace(
         open, key.size() + 2,
@@ -40,13 +39,15 @@ std::string size_phrase(const ServiceSettings& service, Json settings) {
 
 }  // namespace
 
-std::vector<findings::Gauge> gauges_of(const Scenario& scenario) {
+std::vector<findings::Gauge> gauges_of(const Scenario& scenario, const std::string& key) {
   std::vector<findings::Gauge> gauges;
   for (const auto& [name, settings] : scenario.as_run["services"].items()) {
-    const Part part = part_of(settings).value_or(Part());
-    for (const auto& [metric, title] : part["metrics"].items())
-      gauges.push_back({name, metric, name + " " + shown_value(title)});
-    gauges.push_back({name, "cpu_utilisation", name + " CPU"});
+    Json titles = part_of(settings).value_or(Part())[key];
+    if (key == "metrics") titles["cpu_utilisation"] = "{name} CPU";
+    for (const auto& [metric, title] : titles.items())
+      gauges.push_back({name, metric,
+                        fmt::format(fmt::runtime(shown_value(title)), fmt::arg("name", name),
+                                    fmt::arg("value", "{}"))});
   }
   return gauges;
 }

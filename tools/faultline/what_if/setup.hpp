@@ -19,7 +19,7 @@ double total_load(const Scenario& scenario);
 std::vector<std::string> setup_of(const Scenario& scenario, bool brief = false,
                                   bool is_chain = false);
 
-/// The own metrics and the CPU of each part.
-std::vector<findings::Gauge> gauges_of(const Scenario& scenario);
+/// The "clauses" of each part, or its own "metrics" and its CPU.
+std::vector<findings::Gauge> gauges_of(const Scenario& scenario, const std::string& key);
 
 }  // namespace faultline::what_if

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "models/catalog.hpp"
+#include "sim/core/plain_text.hpp"
 #include "sim/core/same_word.hpp"
 #include "sim/experiment/refuse.hpp"
 #include "sim/experiment/stores/named_stores.hpp"
@@ -150,10 +151,7 @@ Json scenario_of(const Chain& chain, const Chain& compared, std::vector<std::str
   for (std::size_t i = 0; i < chain.size(); ++i) {
     Json& service = services[chain[i].service];
     service = service_of(chain[i], has_origin ? std::vector{regions.front()} : regions);
-    if (is_edge(chain[i]))
-      service["nodes"] = std::max<std::size_t>(3, regions.size());
-    else if (has_origin)
-      service["on"] = regions.front();
+    if (has_origin && !is_edge(chain[i])) service["on"] = regions.front();
     if (const auto scaled = scaled_by(chain, i); scaled && chain[i].part.role == "controller")
       service["upstream"] = chain[*scaled].service;
   }
@@ -169,6 +167,16 @@ Json scenario_of(const Chain& chain, const Chain& compared, std::vector<std::str
     clients["produce"] = {{"size", "1kB"}};
   }
   return scenario;
+}
+
+bool decides_wiring(const Json& scenario, const std::string& pointer) {
+  const auto steps = steps_of(pointer).value_or(std::vector<std::string>());
+  if (steps.size() != 3 || steps[0] != "services" || !is_of_chain(scenario)) return false;
+  const Part part = part_of(member_at(scenario, {"services", steps[1]})).value_or(Part());
+  if (part.role == "application") return steps[2] == "work";
+  return part.role == "cache" &&
+         (is_one_of(steps[2], {"write_policy", "reads", "coalesce", "invalidates"}) ||
+          std::ranges::count(part["read_through_with"], Json(steps[2])) > 0);
 }
 
 Json wired(const Chain& chain, Json services) {

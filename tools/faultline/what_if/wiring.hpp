@@ -16,4 +16,7 @@ Json scenario_of(const Chain& chain, const Chain& compared, std::vector<std::str
 /// work or the write policy of its cache, become those steps. Throws BadValue.
 Json wired(const Chain& chain, Json services);
 
+/// Whether the scenario is that of a chain, and wired() reads the setting at this JSON pointer.
+bool decides_wiring(const Json& scenario, const std::string& pointer);
+
 }  // namespace faultline::what_if

@@ -57,7 +57,7 @@ function ranked([cpRows, apRows]) {
  * @type {(text: string, row: Row, timing: Timing) => string}
  */
 function withPartition(text, row, {warmup, duration}) {
-  const draft = new Draft(parse(text), {});
+  const draft = new Draft(parse(text));
   removeEvents(draft, 'faults', () => true);
   const at = Math.ceil(warmup + row.from);
   const length = Math.ceil(Math.max(row.to - row.from, duration / 4));

@@ -3,7 +3,7 @@ import express from 'express';
 
 import {readCourse} from './course.mjs';
 import {messageOf, Refusal} from './errors.mjs';
-import {readGallery, readPresets} from './gallery.mjs';
+import {readGallery, readParts, readPresets} from './gallery.mjs';
 import {guard} from './guards.mjs';
 import {commandFor} from './jobs.mjs';
 import {limits, MiB} from './limits.mjs';
@@ -43,7 +43,12 @@ export function createApp({token, schema, initial, files, jobs}) {
   /** @type {ReturnType<typeof readCourse> | undefined} */
   let course;
   api.get('/catalog', (_, response) =>
-    response.json({presets: readPresets(), course: (course ??= readCourse()), initial}),
+    response.json({
+      presets: readPresets(),
+      parts: readParts(),
+      course: (course ??= readCourse()),
+      initial,
+    }),
   );
   api.get('/gallery', (_, response) => response.json(readGallery()));
   api.get('/file', ({query}, response) => {

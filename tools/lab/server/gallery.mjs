@@ -50,6 +50,8 @@ export function readGallery() {
   });
 }
 
+export const readParts = () => readJson(join(lab, '../starters/parts.json'));
+
 export function readPresets() {
   const folder = join(data, 'presets');
   return Object.fromEntries(

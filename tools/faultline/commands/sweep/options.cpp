@@ -78,9 +78,7 @@ void write_out_points(SweepPlan& plan, const SweepOptions& options, bool quiet) 
   std::map<std::uint64_t, what_if::Question> questions;
   double timer = 0;
   for (std::uint64_t point = 1; point <= plan.points(); ++point) {
-    // A setting of a chain may change its wiring.
-    if (!what_if::names_chain(options.scenario) && attempt(point, [&] { plan.scenario(point); }))
-      continue;
+    if (attempt(point, [&] { plan.scenario(point); })) continue;
     attempt(point, [&] {
       what_if::Question question(options.scenario, overrides_at(point, plan, options));
       timer = std::max(timer, question.timer());

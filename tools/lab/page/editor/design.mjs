@@ -15,7 +15,7 @@ export const emptyDesign = `{
 `;
 
 /** The current design, to read only. */
-export const design = computed(() => new Draft(scenario.value, catalog.value?.presets ?? {}));
+export const design = computed(() => new Draft(scenario.value, catalog.value));
 export const hasSyntaxError = computed(() => !!text.value.trim() && !parse(text.value));
 
 /** Where the selection is in the scenario. A node or a call stands for its service.
@@ -35,7 +35,7 @@ export function selectedPath() {
 export function change(gesture) {
   const source = text.value.trim() ? text.value : emptyDesign;
   const before = parse(source);
-  const draft = new Draft(before, catalog.value?.presets ?? {});
+  const draft = new Draft(before, catalog.value);
   try {
     if (!before) throw new Refusal('Fix the syntax error in the JSON first.');
     gesture(draft);

@@ -5,24 +5,8 @@ import {isObject} from './text.mjs';
 /** A gesture that makes no sense. Its message is for the user. */
 export class Refusal extends Error {}
 
-/** The models of each role. All others are stores. */
-const ROLES = {
-  application: ['application'],
-  server: ['microservice', 'inference'],
-  cache: ['cache'],
-  front: [
-    'load_balancer',
-    'api_gateway',
-    'rate_limiter',
-    'cdn',
-    'proxy',
-    'dns',
-    'service_discovery',
-  ],
-  broker: ['log', 'queue'],
-  consumer: ['worker', 'stream_processor', 'batch_job'],
-  controller: ['autoscaler', 'outbox'],
-};
+/** An entry of tools/starters/parts.json that the palette offers.
+ * @typedef {{title: string, group: string, name: string, service: any, summary?: string}} Part */
 
 /** In order of precedence: beside another action, `steps`, `work` and `delay` are its options. */
 export const ACTIONS = [
@@ -48,10 +32,12 @@ export const allSteps = (steps) =>
     : steps.filter(isObject).flatMap((step) => [step, ...Object.values(step).flatMap(allSteps)]);
 
 export class Draft {
-  /** @param {any} scenario @param {Record<string, {model: string}>} presets */
-  constructor(scenario, presets) {
+  /** @param {any} scenario @param {any} [catalog] the presets and the catalogue of parts */
+  constructor(scenario, catalog) {
     this.scenario = structuredClone(scenario ?? {});
-    this.presets = presets;
+    /** @type {Record<string, {model: string}>} */
+    this.presets = catalog?.presets ?? {};
+    this.catalogue = catalog?.parts ?? {parts: {}, roles: {}};
     /** @type {Record<string, any>} */
     this.services = this.scenario.services ??= {};
     /** @type {Record<string, any>} */
@@ -67,9 +53,32 @@ export class Draft {
   /** @param {string} name */
   role(name) {
     if (!this.services[name]) return '';
-    if (this.services[name].preset === 'pgbouncer') return 'store';
-    const model = folded(this.model(name));
-    return Object.entries(ROLES).find(([, all]) => all.map(folded).includes(model))?.[0] ?? 'store';
+    const role = this.roleOf(this.services[name].preset, this.model(name));
+    // To its callers, a connection pool is the store.
+    return role === 'pool' ? 'store' : role;
+  }
+
+  /** @param {string | undefined} preset @param {string} model @returns {string} */
+  roleOf(preset, model) {
+    const {parts} = this.catalogue;
+    const entry = Object.keys(parts).find((key) => folded(key) === folded(model)) ?? '';
+    return parts[preset ?? '']?.role ?? parts[entry]?.role ?? 'store';
+  }
+
+  /** @param {string} key @returns {Part} */
+  part(key) {
+    return {name: key, ...this.catalogue.parts[key]};
+  }
+
+  /** The part that stands for a role. @param {string} role */
+  usual(role) {
+    return this.part(this.catalogue.roles[role].usual);
+  }
+
+  palette() {
+    return Object.keys(this.catalogue.parts)
+      .map((key) => this.part(key))
+      .filter((part) => part.title);
   }
 
   /** @param {...string} roles */

@@ -2,10 +2,9 @@
 import {html} from 'htm/preact';
 import {catalog, toast} from '../state.mjs';
 import {change, design, selectedPath} from './design.mjs';
-import {parts} from './parts.mjs';
 import {addClients, addService} from './wiring.mjs';
 
-/** @param {import('./parts.mjs').Part} [part] clients if there is none */
+/** @param {import('./draft.mjs').Part} [part] clients if there is none */
 function add(part) {
   const [list, selected] = selectedPath();
   const near = list === 'services' ? String(selected) : '';
@@ -17,7 +16,7 @@ function add(part) {
   );
 }
 
-/** @param {{part: import('./parts.mjs').Part, large: boolean}} props */
+/** @param {{part: import('./draft.mjs').Part, large: boolean}} props */
 function Entry({part, large}) {
   const summary = part.summary ?? catalog.value?.presets[part.service.preset]?.summary;
   return html`<button class=${large ? 'large' : ''} aria-label=${part.title} title=${summary}
@@ -25,12 +24,15 @@ function Entry({part, large}) {
 }
 
 export function Palette() {
+  const parts = design.value.palette();
   return html`<div class="editor">
-    ${Object.entries(parts).map(
-      ([group, entries]) => html`<section>
+    ${[...new Set(parts.map((part) => part.group))].map(
+      (group) => html`<section>
       <h3>${group}</h3>
       <div class="ed-parts">
-        ${entries.map((part) => html`<${Entry} part=${part} large=${group === 'Basics'}/>`)}
+        ${parts
+          .filter((part) => part.group === group)
+          .map((part) => html`<${Entry} part=${part} large=${group === 'Basics'}/>`)}
         ${group === 'Traffic' && html`<button onClick=${() => add()}>Clients</button>`}
       </div>
     </section>`,

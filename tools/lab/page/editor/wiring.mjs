@@ -1,6 +1,5 @@
 // Adds and connects services, so that the design stays one that runs.
 import {actionOf, allSteps, Refusal, serviceOf} from './draft.mjs';
-import {application, cache, database, queue} from './parts.mjs';
 
 /** @typedef {import('./draft.mjs').Draft} Draft */
 
@@ -48,7 +47,7 @@ export function addClients(draft, target) {
   const [first, second] = Object.keys(draft.workloads);
   target ??= draft.target(first);
   if (!target) {
-    addService(draft, application);
+    addService(draft, draft.usual('application'));
     return Object.keys(draft.workloads)[0];
   }
   if (first && !second) for (const bound of draft.scenario.expect ?? []) bound.of ??= first;
@@ -89,7 +88,8 @@ function take(step, keys) {
  * @param {Draft} draft @param {string} name @param {string} [cacheName] */
 export function cacheAside(draft, name, cacheName) {
   cacheName ??=
-    draft.withRole('cache').find((other) => !draft.upstreams(other).length) ?? create(draft, cache);
+    draft.withRole('cache').find((other) => !draft.upstreams(other).length) ??
+    create(draft, draft.usual('cache'));
   const store = uncachedReads(draft, name)[0].get;
   const reads = uncachedReads(draft, name).filter((step) => step.get === store);
   for (const step of reads) {
@@ -206,7 +206,8 @@ export function obstacle(draft, from, to) {
   if (caller === 'broker' || (caller === 'store' && draft.model(from) !== 'proxy')) {
     return `${from} holds data. Connect from the service that uses it.`;
   }
-  if (callee === 'broker' && !['application', 'consumer'].includes(caller)) {
+  const {precedes = []} = draft.catalogue.roles[caller];
+  if (callee === 'broker' && caller !== 'consumer' && !precedes.includes(callee)) {
     return `${from} cannot publish to ${to}. Connect an application to it.`;
   }
   if (['cache', 'store'].includes(caller) && callee !== 'store') return `${to} is not a store.`;
@@ -251,7 +252,7 @@ export function link(draft, from, to) {
   }
 }
 
-/** @param {Draft} draft @param {import('./parts.mjs').Part} part */
+/** @param {Draft} draft @param {import('./draft.mjs').Part} part */
 function create(draft, part) {
   // A target may be left out only while there is one service.
   for (const name of Object.keys(draft.workloads)) {
@@ -259,6 +260,10 @@ function create(draft, part) {
   }
   const name = draft.freeName(part.name);
   draft.services[name] = structuredClone(part.service);
+  // The catalogue's sizes are for study. In a design with instance types, those give the sizes.
+  if (Object.values(draft.services).some((service) => service.instance_type)) {
+    take(draft.services[name], ['cores', 'entries', 'warm', 'work']);
+  }
   // Listed hosts are taken, and may be too few.
   const listed = Object.values(draft.scenario.topology?.regions ?? {}).some(
     (region) => region > 0 || region.hosts || typeof region.zones === 'object',
@@ -283,7 +288,7 @@ function interpose(draft, name, behind) {
 }
 
 /** Adds a service with what it cannot run without, and connects it where its place is obvious.
- * @param {Draft} draft @param {import('./parts.mjs').Part} part
+ * @param {Draft} draft @param {import('./draft.mjs').Part} part
  * @param {string} [near] the selected service @returns {string} its name */
 export function addService(draft, part, near = '') {
   const entry = () => draft.target(Object.keys(draft.workloads)[0]);
@@ -292,25 +297,26 @@ export function addService(draft, part, near = '') {
     candidates.find((name) => roles.includes(draft.role(name)));
   const caller = find('application') ?? candidates.find((n) => draft.model(n) === 'microservice');
   const model = part.service.model ?? draft.presets[part.service.preset].model;
+  const role = draft.roleOf(part.service.preset, model);
+  const add = (/** @type {string} */ other) => addService(draft, draft.usual(other), near);
 
   let upstream;
-  if (model === 'worker') {
+  if (role === 'consumer') {
     upstream =
       (part.service.preset
         ? candidates.find((name) => draft.model(name) === 'queue')
-        : find('broker')) ?? addService(draft, queue, near);
-  } else if (model === 'proxy') upstream = find('store') ?? addService(draft, database, near);
-  else if (model === 'cache' && !find('application')) {
-    upstream = find('store') ?? (caller && addService(draft, database, near));
-    if (!upstream) return addService(draft, part, addService(draft, application));
-  } else if (['autoscaler', 'load_balancer', 'cdn', 'rate_limiter'].includes(model)) {
-    upstream = caller ?? addService(draft, application);
-    if (model === 'cdn' || model === 'rate_limiter') upstream = entry();
+        : find('broker')) ?? add('broker');
+  } else if (role === 'pool') upstream = find('store') ?? add('store');
+  else if (role === 'cache' && !find('application')) {
+    upstream = find('store') ?? (caller && add('store'));
+    if (!upstream) return addService(draft, part, add('application'));
+  } else if (role === 'front' || role === 'controller') {
+    upstream = caller ?? add('application');
+    if (role === 'front' && model !== 'load_balancer') upstream = entry();
   }
 
   const first = !Object.keys(draft.services).length;
   const name = create(draft, part);
-  const role = draft.role(name);
   const backend = draft.backend(entry());
   if (first) Object.keys(draft.workloads).forEach((workload) => retarget(draft, workload, name));
   else if (upstream && ['consumer', 'controller'].includes(role)) link(draft, name, upstream);

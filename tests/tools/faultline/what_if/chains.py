@@ -1,0 +1,110 @@
+#!/usr/bin/python3
+"""The grammar and the wiring of chains, and the commands that take one.
+
+    tests/tools/faultline/what_if/chains.py PROGRAM
+"""
+import csv
+import json
+import sys
+import unittest
+from pathlib import Path
+
+sys.path.append(str(Path(__file__).resolve().parents[3] / "support"))
+from program import ProgramCase, output, pick, read_json, write  # noqa: E402
+
+LIGHT = "--load 50/s --duration 4s".split()
+
+
+def written(line):
+    Path("s.json").unlink(missing_ok=True)
+    output("init", *line.split(), "--out", "s.json")
+    return read_json("s.json")
+
+
+class Chains(ProgramCase):
+    def test_words_become_settings(self):
+        for line, path, value in [
+            ("app:nodes=4+mysql:nodes=2", "services.app.nodes", 4),
+            ("app:nodes=4+mysql:nodes=2", "services.db.nodes", 2),
+            ("app+cockroachdb:nodes=5", "services.db.hosts", 5),
+            ("app+postgres:synchronous", "services.db.acks", 1),
+            ("app+postgres postgres.work=1ms", "services.db.work", "1ms"),
+            ("app+app:retries=2,circuit_breaker+mysql", "services.app2.retry_attempts", 3),
+            ("app:retries=2,circuit_breaker+mysql", "services.app.breaker_failures", 0.5),
+            ("app:work=1ms+exponential(1ms)+mysql", "services.app.endpoints.put.0.work",
+             "1ms+exponential(1ms)"),
+            ("object_store:erasure_code=4+2", "services.object_store.erasure_code", "4+2"),
+            ("LB:Least-Connections+App", "services.lb.rule", "least_requests"),
+            ("app+redis", "services.db.preset", "redis"),
+            ("app+redis+postgres ttl=5s", "services.redis.ttl", "5s"),
+            ("app+redis:coalesce+postgres", "services.app.endpoints.get.1.coalesce", True),
+            ("app+redis:write_back+postgres", "services.redis.upstream", "db"),
+            ("app+kafka+worker+mysql", "services.app.endpoints.get.1.get", "db"),
+            ("app+kafka+worker+mysql", "services.worker.upstream", ["kafka", "db"]),
+            ("app+mysql --crash mysql/leader", "faults.0.crash", ["db/leader"]),
+            ("app+kafka+worker+mysql --crash broker", "faults.0.crash", ["kafka/0"]),
+            ("microservice:nodes=8", "services.microservice.nodes", 8),
+            ("worker:nodes=5 --crash 4", "faults.0.crash.3", "worker/3"),
+            ("cache /workloads/clients/keys/uniform=true", "workloads.clients.keys.zipfian", None),
+            ("cache:acks=1", "services.store.acks", 1),
+            ("cache maxmemory=1MB", "services.cache.entries", None),
+        ]:
+            with self.subTest(line):
+                self.assertEqual(list(pick(written(line), path, "name"))[0], value)
+
+    def test_a_mistake_gets_one_message_with_a_remedy(self):
+        for chain, remedy in [
+            ("postgres+app", "try app+postgres"),
+            ("app+cache", "try app+cache+postgres"),
+            ("app+postgres+redis", "try app+redis+postgres"),
+            ("app+kafka+mysql", "try app+kafka+worker+mysql"),
+            ("lb+autoscaler", "try lb+autoscaler+app"),
+            ("app+", "a part is missing"),
+            ("app+postgress", "nearest: postgres"),
+            ("app:thread=3+mysql", "app takes nodes, cores, work, threads,"),
+            ("lb:fastest+app", "lb takes nodes, cores, rule,"),
+        ]:
+            message, = output("compare", chain, "app+mysql", status=2).splitlines()
+            self.assertIn(remedy, message)
+
+    def test_a_file_wins(self):
+        write("app+mysql", written("etcd:default"))
+        self.assertIn("etcd: valid", output("validate", "app+mysql"))
+
+    def test_sides_get_the_same_load(self):
+        for sides in ["app+mysql app+kafka+worker+mysql", "mysql redis+mysql"]:
+            runs = json.loads(output("compare", *sides.split(), "--duration", "2s", "--json"))
+            one, other = (pick(run["as_run"]["workloads"]["clients"], "arrivals", "mix", "keys")
+                          for run in runs)
+            self.assertEqual(one, other)
+        self.assertIn("100 requests/s", output("compare", "haproxy", "nginx").splitlines()[0])
+
+    def test_a_store_behind_a_part_survives_the_crash_of_all_nodes(self):
+        run = json.loads(output(*"run cache --crash store --load 50/s --json".split()))
+        self.assertEqual(run["services"]["store"]["phases"]["all"]["lost_writes"], 0)
+        self.assertGreater(
+            run["workloads"]["clients"]["phases"]["after crash store"]["availability"], 0.9)
+
+    def test_a_sweep_and_a_plot_vary_the_wiring(self):
+        words = ["app+redis+mysql", *LIGHT, "--keys", "3", "--writes", "50%"]
+        axis = "write_policy=write_through,ttl_only"
+        output("plot", *words, "--x", axis, "--y", "stale_reads", "--out", "plot.csv")
+        output("sweep", *words, "--vary", axis, "--out", "sweep", "--no-report")
+        output("plot", "sweep", "--y", "stale_reads", "--out", "sweep.csv")
+        for file in ["plot.csv", "sweep.csv"]:
+            rows = csv.DictReader(Path(file).read_text().splitlines())
+            self.assertEqual([round(float(row["value"])) for row in rows], [0, 1])
+
+    def test_other_commands_take_a_chain(self):
+        for line, text in [
+            ("cap app:nodes=6+etcd --for 5s", "db of app:nodes=6+etcd"),
+            ("explain app:work=200ms+mysql --load 50/s --duration 8s", "app"),
+            ("capacity lb+app:work=60ms --load 50/s --duration 6s", "CPU"),
+            ("hunt app+etcd --seeds 1 --load 20/s --duration 6s", "no violation"),
+        ]:
+            with self.subTest(line):
+                self.assertIn(text, output(*line.split()))
+
+
+if __name__ == "__main__":
+    unittest.main()
