@@ -288,14 +288,14 @@ class DimensionList {
           add("latency.p50", what + when(phase), "latency", metric,
               {"", "had a lower " + what + (phase == usual_ ? whose_ : when(phase)) + " ({})",
                "had a " + what + " of {}" + when(phase)});
-      // A run that fails its slow requests only looks fast.
-      added.describes = [=, name = workload_](const Summary& run) {
-        return !(run.workloads[name].phases[phase].served() < 0.95);
-      };
-      if (any_run(std::not_fn(added.describes))) added.title += " (successes only)";
       // A percentile rests on the requests that lie above it.
       const double tail =
           metric.path == "latency.p99" ? 0.01 : (metric.path == "latency.p90" ? 0.1 : 0.5);
+      // A run that fails its slow requests only looks fast.
+      added.describes = [=, name = workload_](const Summary& run) {
+        return !(run.workloads[name].phases[phase].served() < std::max(0.95, 1 - tail));
+      };
+      if (any_run(std::not_fn(added.describes))) added.title += " (successes only)";
       added.noise = [=, name = workload_](const Summary& run) {
         return std::min(
             0.15, 0.5 / std::sqrt(tail * run.workloads[name].phases[phase].ok.value_or(INFINITY)));

@@ -362,7 +362,10 @@ class EpisodeWording {
     if (events_.empty() || reaction() != nullptr || !reasons_.empty()) return "";
     // With a limit, the first change that has a setting is what brought it about.
     const auto event = std::ranges::find_if(events_, has_setting);
-    return " Meanwhile, " + event_text(event != events_.end() ? *event : events_.back()) + ".";
+    const Event& told = event != events_.end() ? *event : events_.back();
+    // Of an event that recurs, only the last time is known.
+    return " Meanwhile, " +
+           (told.times > 1 && has_setting(told) ? with_setting(told) : event_text(told)) + ".";
   }
 
   std::string cause_without_limit() const {

@@ -98,20 +98,33 @@ void add_gauge_rows(const ComparedRuns& runs, const std::vector<PageSetup>& setu
 }
 
 void add_clauses(const Summary& run, const PageSetup& setup, const std::string& lead, Page& page) {
-  for (const Gauge& each : setup.clauses) {
-    const Cell cell = gauge_cell(run, each, "all");
-    const std::size_t mark = each.title.find("{}");
-    if (!(cell.value > 0) || mark == std::string::npos) continue;
-    const std::string text =
-        wording::sentence(lead + std::string(each.title).replace(mark, 2, cell.text));
+  const auto tell = [&](const std::string& clause) {
+    const std::string text = wording::sentence(lead + clause);
     Findings& all = page.findings;
     const auto is_bullet = [](const Finding& one) { return !one.is_detail && one.id != "note"; };
     if (std::cmp_less(std::ranges::count_if(all, is_bullet), max_findings))
       all.insert(std::ranges::find_if(all, &Finding::is_detail),
-                 {.harm = text, .chart = "metrics", .of = each.service, .id = "part"});
+                 {.harm = text, .chart = "metrics", .id = "part"});
     else
       page.remarks.push_back(text);
+  };
+  for (const Gauge& each : setup.clauses) {
+    const Cell cell = gauge_cell(run, each, "all");
+    const std::size_t mark = each.title.find("{}");
+    if (cell.value > 0 && mark != std::string::npos)
+      tell(std::string(each.title).replace(mark, 2, cell.text));
   }
+  Names tiers;
+  double calls = 1;
+  for (const Gauge& each : setup.gauges) {
+    const double retries = gauge_cell(run, each, run.workloads.front().worst_phase().name).value;
+    if (each.metric != "retries_per_request" || !(retries > 0.05)) continue;
+    tiers.push_back(each.service);
+    calls *= 1 + retries;
+  }
+  if (tiers.size() > 1)
+    tell(fmt::format("the retries of {} multiplied each request into {} calls",
+                     wording::listed(tiers), wording::rounded(calls, 2)));
 }
 
 }  // namespace faultline::findings

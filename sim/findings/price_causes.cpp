@@ -37,7 +37,17 @@ std::string episode_cause(const Summary& run, const Summary& best,
     if (const auto& more = each->amplifier; more && each->metastable)
       return fmt::format("{} kept the load on {} at {} times the usual", more->text, more->of,
                          wording::rounded(more->factor, 2));
-    if (each->limit) return limit_clause(*each->limit);
+    if (const auto& limit = each->limit) {
+      const auto load = [&](const Summary& of) {
+        return of.services[limit->of].phases[metric.phase].requests /
+               of.workloads[metric.of].phases[metric.phase].operations;
+      };
+      const double times = load(run) / load(best);
+      return limit_clause(*limit) +
+             (times >= 1.5 && std::isfinite(times)
+                  ? fmt::format(", with {} times as many requests", wording::rounded(times, 2))
+                  : "");
+    }
     if (each->trigger.retransmitted) return "requests waited for TCP to retransmit lost packets";
     return fails ? failure_text(each->delay) : "";
   }

@@ -59,7 +59,7 @@ Names short_names(const ComparedRuns& runs) {
   whole.reserve(runs.size());
   for (const ComparedRun& run : runs) whole.push_back(run.name);
   const auto is_long = [](const std::string& name) { return name.size() > max_name_length; };
-  const bool are_chains = whole.back().find('+') != std::string::npos;
+  const bool are_chains = whole.back().find_first_of("+,") != std::string::npos;
   Names names =
       are_chains && std::ranges::any_of(whole, is_long) ? distinguishing_words(whole) : whole;
   while (std::ranges::any_of(names, is_long)) {

@@ -81,6 +81,11 @@ Json translate_setting(const std::string& name, const Json& entry, const Json& v
   }
   const std::string text = shown_value(value);
   auto meaning = find_spelled(entry, text);
+  // A key such as "*/s" takes a value with that unit, and "*" then stands for the number.
+  const std::size_t unit = std::min(text.find_first_not_of("0123456789"), text.size());
+  if (const std::string key = "*" + text.substr(unit);
+      unit > 0 && key != "*" && entry.contains(key))
+    return translate_setting(name, {{"*", entry[key]}}, json_or_text(text.substr(0, unit)));
   if (meaning == entry.end()) meaning = entry.find("*");
   if (meaning == entry.end()) {
     std::vector<std::string> known;
@@ -96,7 +101,9 @@ Json translate_setting(const std::string& name, const Json& entry, const Json& v
   for (Json& each : settings) {
     const std::string pattern = shown_value(each);
     if (pattern == "*+1") {
-      each = value.is_number_integer() && value >= 0 ? Json(value.get<std::uint64_t>() + 1) : value;
+      each = value.is_number() && value >= 0
+                 ? json_or_text(fmt::format("{}", value.get<double>() + 1))
+                 : value;
     } else if (pattern.starts_with('*')) {
       each = pattern.size() > 1 && value.is_number() ? Json(text + pattern.substr(1)) : value;
     }

@@ -21,7 +21,13 @@ std::vector<std::string> split_parts(const std::string& word) {
   std::vector<std::string> parts(1);
   for (std::size_t i = 0; i < word.size(); ++i) {
     const bool is_in_value = parts.back().find('=') != std::string::npos;
-    if (word[i] == '+' && (!is_in_value || find_part(name_in(word.substr(i + 1)))))
+    const bool ends_number =
+        finite_number(parts.back().substr(parts.back().rfind('=') + 1)).has_value();
+    const bool is_word =
+        i + 1 < word.size() &&
+        name_in(word.substr(i + 1)).find_first_of("0123456789(") == std::string::npos;
+    if (word[i] == '+' &&
+        (!is_in_value || (ends_number && is_word) || find_part(name_in(word.substr(i + 1)))))
       parts.emplace_back();
     else
       parts.back() += word[i];
@@ -135,6 +141,12 @@ Chain repaired(Chain given) {
   return chain;
 }
 
+std::string text_of(const Chain& chain) {
+  std::vector<std::string> words;
+  for (const Link& each : chain) words.push_back(each.typed);
+  return fmt::format("{}", fmt::join(words, "+"));
+}
+
 Chain typed_chain(const std::string& word) {
   Chain chain;
   const std::vector<std::string> texts = split_parts(word);
@@ -180,12 +192,6 @@ std::vector<std::string> settings_in(std::string word) {
     word.resize(mark);
   }
   return settings;
-}
-
-std::string text_of(const Chain& chain) {
-  std::vector<std::string> words;
-  for (const Link& each : chain) words.push_back(each.typed);
-  return fmt::format("{}", fmt::join(words, "+"));
 }
 
 bool has_several_parts(const std::string& word) { return split_parts(word).size() > 1; }

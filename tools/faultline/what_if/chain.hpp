@@ -36,8 +36,6 @@ std::optional<Link> link_of(const std::string& word);
 /// name. A lone part that is compared `beside_chain` is a chain too. Throws BadInput.
 Chain chain_of(const std::string& word, bool beside_chain = false);
 
-std::string text_of(const Chain& chain);
-
 /// The position of the link that the controller at `position` scales, if there is one beside it.
 std::optional<std::size_t> scaled_by(const Chain& chain, std::size_t position);
 

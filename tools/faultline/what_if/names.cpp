@@ -300,9 +300,11 @@ std::string counted_service(const Json& scenario, const std::string& example) {
   const Model* const model = model_in(scenario, member_at(scenario, {"services", own}));
   const bool is_cache =
       model != nullptr && implements(*model, Flushable::interface_name) && !model->finds_copies();
-  const bool is_sized = !own.empty() &&
-                        string_at(scenario, {"name"}).starts_with(own + ":nodes=") &&
-                        find_part(own).value_or(Part())["alone"].is_object();
+  const bool is_sized =
+      !own.empty() &&
+      std::ranges::any_of(settings_in(string_at(scenario, {"name"})),
+                          [](const std::string& each) { return each.starts_with("nodes="); }) &&
+      find_part(own).value_or(Part())["alone"].is_object();
   return is_cache || is_sized ? own : main_service(scenario, example);
 }
 

@@ -43,23 +43,30 @@ void Question::open(const std::vector<std::string>& compared) {
   const auto link = link_of(word_);
   const bool is_part = link && link->configuration.empty() && !word_meant(base, starter_names());
   open_example(is_part ? link->part.name : base);
-  if (link) share_load(*link, compared);
 }
 
-/// The examples of two brokers, or of two balancers, are compared at the lower of their loads.
-void Question::share_load(const Link& own, const std::vector<std::string>& compared) {
+/// An example brings a load of its own, so it is compared at the lowest load of all sides. Stores
+/// keep theirs.
+void Question::share_load(const std::vector<std::string>& compared) {
+  const auto part_in = [](const std::string& word) {
+    const auto link = names_file(word) ? std::nullopt : link_of(word.substr(0, word.find('+')));
+    return link && link->part.role != "store" ? link->part.name : "";
+  };
+  const bool has_chain = std::ranges::any_of(compared, names_chain);
   for (const std::string& word : compared) {
-    const auto other = names_file(word) ? std::nullopt : link_of(word);
-    if (!other || other->part.name == own.part.name || other->part.role != own.part.role ||
-        own.part.role == "store")
+    if (part_in(word_).empty() || part_in(word).empty() || part_in(word) == part_in(word_) ||
+        (!chain_.empty() && !chain_of(word, has_chain).empty()))
       continue;
-    const double load = total_load(Question(other->part.name, {}).read());
+    const double load = total_load(Question(names_chain(word) ? word : part_in(word), {}).read());
     if (load > 0 && load < total_load(read()))
       set_workloads({"load", fmt::format("{}/s", load), Layer::workload, word_});
-    if (word_ == compared.front() && word == compared.back() && !own.part.entry.contains("example"))
-      console().warn(fmt::format(
-          "{} and {} bring different services. A chain gives both the same, as in {}.", word_, word,
-          own.part.role == "broker" ? "app+" + word + "+worker" : text_of(chain_of(word, true))));
+    // A command opens each side several times.
+    static bool is_told = false;
+    if (!std::exchange(is_told, true))
+      console().warn(
+          fmt::format("{} and {} bring different services. Chains such as kafka+worker or "
+                      "nginx+app give all sides the same.",
+                      word_, word));
   }
 }
 
@@ -138,15 +145,17 @@ void Question::open_chain(const std::vector<std::string>& compared) {
   for (const Link& link : chain_) store_meant(link.typed);  // It announces an alias.
   const auto lone = names_chain(word_) ? std::nullopt : link_of(word_);
   Json scenario = {{"name", lone && lone->configuration.empty() ? lone->part.name : word_}};
+  const auto sets = [&](const std::string& pointer) {
+    return std::ranges::any_of(given_,
+                               [&](const Given& each) { return each.name.starts_with(pointer); });
+  };
   // The user's own regions and distribution of keys replace those of the catalogue.
-  if (given("/topology") != nullptr || given("/topology/regions") != nullptr) {
+  if (given("/topology") != nullptr || sets("/topology/regions")) {
     for (Link& each : all) each.part.entry.erase("edge");
   }
   scenario.update(scenario_of(chain_, all, regions()));
   for (const std::string kind : {"uniform", "latest", "hotspot"}) {
-    if (std::ranges::any_of(given_, [&](const Given& each) {
-          return each.name.starts_with("/workloads/clients/keys/" + kind);
-        }))
+    if (sets("/workloads/clients/keys/" + kind))
       scenario["workloads"]["clients"]["keys"].erase("zipfian");
   }
   document_ = Document::parse(scenario.dump(), word_);

@@ -38,6 +38,16 @@ std::optional<double> take_time(std::string& text, char mark) {
   return time;
 }
 
+/// Whether a setting after a part is that part's. Others are options such as load=2x, or settings
+/// of what a lone part brings along.
+bool belongs_to(const Link& link, const std::string& name, const std::string& value, bool is_lone) {
+  if (name.starts_with('/') || name.starts_with(link.service + ".")) return false;
+  if (is_one_of(name, {"nodes", "cores"}) || (name == "writes" && value.starts_with("write")))
+    return true;
+  if (find_shorthand(name) != nullptr) return name == "shards" && !is_lone;
+  return !is_lone || link.part.is_main(name) || link.part.model->parameters().find(name) != nullptr;
+}
+
 }  // namespace
 
 const Shorthand* find_shorthand(std::string name) {
@@ -76,11 +86,7 @@ void Question::parse(const std::vector<std::string>& overrides) {
     if (equals == std::string::npos)
       refuse(one.option, "has no value (for example --set /duration=10s)");
     const Shorthand* const shorthand = find_shorthand(one.name);
-    // A lone part also takes the settings of what it brings along.
-    if (link != nullptr && !one.name.starts_with('/') &&
-        (one.name == "nodes" ||
-         (!has_several_parts(word_) ? link->part.is_main(one.name)
-                                    : shorthand == nullptr || one.name == "shards"))) {
+    if (link != nullptr && belongs_to(*link, one.name, one.value, !has_several_parts(word_))) {
       one.name = link->service + "." + counting_key(link->part["service"], one.name);
     } else if (shorthand != nullptr) {
       one.name = shorthand->name;
@@ -151,6 +157,7 @@ Question::Question(std::string word, const std::vector<std::string>& overrides,
     document_ = std::move(*content);
   } else {
     open(compared);
+    share_load(compared);
     if (std::ranges::any_of(given_, &Given::is_in_name)) document_.set("/name", Json(word_).dump());
   }
   if (has(Layer::incident) && document_.root().contains("expect")) {
@@ -268,6 +275,12 @@ bool Question::set_real_setting(const std::string& pointer, const Given& setting
     if (!is_refined && options_.contains(own) &&
         document_.root().value(Json::json_pointer(own), Json()) != value)
       throw BadValue(fmt::format("contradicts {} (remove one)", options_[own]));
+    if (value.is_null()) {
+      const Json::json_pointer place(own);
+      if (document_.root().contains(place))
+        document_.erase(place.parent_pointer().to_string(), place.back());
+      continue;
+    }
     set_value({own, value.dump(), setting.layer,
                fmt::format("{}, which sets {}={}", setting.option, own.substr(own.rfind('/') + 1),
                            shown_value(value))});
@@ -418,7 +431,8 @@ findings::PageSetup Question::outline(const Scenario& scenario) const {
   for (std::size_t i = setup_phrases_; i + 1 < assumptions_.size(); ++i)
     phrases.push_back(assumptions_[i]);
   findings::PageSetup setup{phrases};
-  if (names_file(word_) || (chain_.empty() && !link_of(word_))) return setup;
+  if (names_file(word_) ? !is_of_chain(document_.root()) : chain_.empty() && !link_of(word_))
+    return setup;
   if (!is_store_) setup.gauges = gauges_of(scenario, "metrics");
   setup.clauses = gauges_of(scenario, "clauses");
   return setup;

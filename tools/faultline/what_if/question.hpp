@@ -118,7 +118,7 @@ class Question {
   void open_chain(const std::vector<std::string>& compared);
   void open_example(const std::string& base);
   std::vector<std::string> regions();
-  void share_load(const Link& own, const std::vector<std::string>& compared);
+  void share_load(const std::vector<std::string>& compared);
   void rewire();
   double longest_timer(const Scenario& calm) const;
   void spread_replica_reads();

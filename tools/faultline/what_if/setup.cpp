@@ -1,6 +1,7 @@
 #include "tools/faultline/what_if/setup.hpp"
 
 #include <numeric>
+#include <sstream>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -66,8 +67,10 @@ std::vector<std::string> setup_of(const Scenario& scenario, bool brief, bool is_
   std::vector<std::string> phrases;
   const Json& services = scenario.as_run["services"];
   for (const ServiceSettings& service : scenario.services) {
-    if (is_chain && service.part_of.empty())
-      phrases.push_back(size_phrase(service, services[service.name]));
+    if (is_chain && service.part_of.empty()) {
+      std::istringstream sizes(size_phrase(service, services[service.name]));
+      for (std::string each; std::getline(sizes >> std::ws, each, ';');) phrases.push_back(each);
+    }
     if (is_chain || !service.part_of.empty() ||
         (services.size() > 2 && !service.model->keeps_data()))
       continue;
@@ -99,7 +102,6 @@ std::vector<std::string> setup_of(const Scenario& scenario, bool brief, bool is_
     if (settings.value("write_versions", Json()) == "quorum")
       phrases.emplace_back("writes first ask for the latest version (write_versions)");
   }
-  std::erase(phrases, "");
   const Topology& topology = scenario.topology;
   phrases.push_back(topology.regions.size() > 1
                         ? (brief ? with_count(topology.regions.size(), "region")

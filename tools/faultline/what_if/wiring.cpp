@@ -97,6 +97,12 @@ class Wiring {
     Json endpoints = path_[app].part["service"]["endpoints"];
     for (Json& steps : endpoints) steps[0]["work"] = service(app).value("work", steps[0]["work"]);
     service(app).erase("work");
+    if (role(app + 1) == "end" &&
+        (service(app).contains("retry_attempts") || service(app).contains("breaker_failures")))
+      throw BadValue(
+          fmt::format("{0} calls nothing, so it needs no retries or breaker (give them to its "
+                      "caller, as in lb:retries=3+{0})",
+                      name(app)));
     const std::size_t cache = app + 1;
     const std::size_t next = is_aside(cache) ? cache + 1 : cache;
     // A broker takes the writes, and reads go to what its consumer writes to.
@@ -141,6 +147,10 @@ Json scenario_of(const Chain& chain, const Chain& compared, std::vector<std::str
   Json scenario = catalogue()["chain"];
   for (const Link& each : compared)
     scenario.merge_patch(each.part.entry.value("load", Json::object()));
+  // Only a store or a broker needs time to start.
+  if (std::ranges::none_of(compared,
+                           [](const Link& each) { return each.part.model->keeps_data(); }))
+    scenario.erase("warmup");
   // Edges matter only to users who are far from the origin.
   const auto is_edge = [](const Link& each) { return each.part["edge"] == true; };
   const bool has_origin = std::ranges::any_of(compared, is_edge);
@@ -171,7 +181,8 @@ Json scenario_of(const Chain& chain, const Chain& compared, std::vector<std::str
 
 bool decides_wiring(const Json& scenario, const std::string& pointer) {
   const auto steps = steps_of(pointer).value_or(std::vector<std::string>());
-  if (steps.size() != 3 || steps[0] != "services" || !is_of_chain(scenario)) return false;
+  if (steps.size() != 3 || steps[0] != "services") return false;
+  if (!is_of_chain(scenario)) return false;
   const Part part = part_of(member_at(scenario, {"services", steps[1]})).value_or(Part());
   if (part.role == "application") return steps[2] == "work";
   return part.role == "cache" &&

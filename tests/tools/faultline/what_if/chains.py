@@ -46,6 +46,9 @@ class Chains(ProgramCase):
             ("microservice:nodes=8", "services.microservice.nodes", 8),
             ("worker:nodes=5 --crash 4", "faults.0.crash.3", "worker/3"),
             ("cache /workloads/clients/keys/uniform=true", "workloads.clients.keys.zipfian", None),
+            ("limiter:limit=60/min+app", "services.limiter.window", "1min"),
+            ("limiter:limit=60/min+app", "services.limiter.burst", None),
+            ("lb:timeout=2s", "services.load_balancer.timeout", "2s"),
             ("cache:acks=1", "services.store.acks", 1),
             ("cache maxmemory=1MB", "services.cache.entries", None),
         ]:
@@ -60,8 +63,9 @@ class Chains(ProgramCase):
             ("app+kafka+mysql", "try app+kafka+worker+mysql"),
             ("lb+autoscaler", "try lb+autoscaler+app"),
             ("app+", "a part is missing"),
-            ("app+postgress", "nearest: postgres"),
+            ("app:nodes=2+postgress", "nearest: postgres"),
             ("app:thread=3+mysql", "app takes nodes, cores, work, threads,"),
+            ("lb+app:retries=3", "as in lb:retries=3+app"),
             ("lb:fastest+app", "lb takes nodes, cores, rule,"),
         ]:
             message, = output("compare", chain, "app+mysql", status=2).splitlines()

@@ -168,6 +168,11 @@ class Textbook(ProgramCase):
         self.near(screen["availability after the spike"], [1, 0, 1])
         self.assertRegex(screen.text, r"retries by lb kept the load on app at (3\.[5-9]|4) times")
 
+    def test_retries_multiply_over_tiers(self):
+        screen = Screen("run app:retries=2+app:retries=2,timeout=30ms+app --pause app3 --writes 0% "
+                        "--load 20/s")
+        self.assertRegex(screen.text, r"each request into (8\.[5-9]|9) calls")
+
     def test_a_circuit_breaker_keeps_threads_free(self):
         screen = Screen("compare app+postgres app:circuit_breaker+postgres --pause db@5s+15s "
                         "--duration 25s")
@@ -180,7 +185,7 @@ class Textbook(ProgramCase):
         screen = Screen("compare queue queue:max_length=500,reject-publish "
                         "--change load=5x@10s+10s")
         excess = (1000 - WORKER_CAPACITY) * 10
-        self.near(screen["backlog"], [excess, 500 + 3 * 10])
+        self.near(screen["peak backlog"], [excess, 500 + 3 * 10])
         # It drains at 600 - 200 records/s, which takes another 10 s.
         self.assertRegex(Screen("run queue --change load=5x@10s+10s").text,
                          r"was high from 10(\.\d)? s to (29|30)")
