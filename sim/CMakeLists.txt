@@ -47,6 +47,7 @@ faultline_library(summary COLD SOURCES summary/*.cpp LINKS faultline_run)
 
 faultline_library(experiment COLD SOURCES experiment/*/*.cpp experiment/*/*/*.cpp
                   LINKS faultline_summary SQLite::SQLite3)
-faultline_split_unit(faultline_experiment "sim/experiment/(cap|capacity|explain|resilience|stores)/")
+faultline_split_unit(faultline_experiment
+                     "sim/experiment/(cap|capacity|explain|resilience|stores)/")
 
 faultline_library(findings COLD SOURCES findings/*.cpp LINKS faultline_experiment)

@@ -341,7 +341,8 @@ class DimensionList {
             .always_shown = true;
       }
     }
-    add_latency("p99 latency", usual_, metric_in(usual_, "latency.p99"));
+    add_latency("p99 latency", usual_, metric_in(usual_, "latency.p99")).always_shown =
+        any_run([](const Summary& run) { return run.total("hedges") > 0; });
     for (const std::string quantile : {"mean", "p90", "p50", "p99"}) {
       for (const std::string& phase : {usual_, std::string("all")}) {
         Dimension& added =

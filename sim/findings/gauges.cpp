@@ -29,6 +29,23 @@ double weight_of(const Gauge& gauge, const std::vector<Cell>& cells) {
   return highest < 0.001 ? 0 : (cells[0].unit == "rate" ? 0.3 : 2);
 }
 
+/// Says why an overloaded server serves far less than its capacity, or nothing if none does.
+std::string collapse_clause(const Summary& run) {
+  const Requests& worst = run.workloads.front().worst_phase();
+  const auto limit = run.limit_in(worst.name);
+  if (!limit || limit->resource != "cpu") return "";
+  const auto& server = run.services[limit->of].phases[worst.name].numbers;
+  const double executed = server("requests") - server("shed") - server("expired");
+  const double wasted = 1 - worst.ok / executed;
+  const double time = server("queue_time") + server("service_time");
+  if (!(wasted > 0.25 && worst.served() < 0.75 && time > 0.4 * run.workloads.front().deadline))
+    return "";
+  return fmt::format(
+      "requests queued beyond their timeout, so {} worked on answers that nobody waited for "
+      "(threads, queue)",
+      limit->of);
+}
+
 std::size_t width_of(const Table& table) {
   std::size_t width = 0;
   for (std::size_t i = 0; i <= table.columns.size(); ++i) {
@@ -114,6 +131,8 @@ void add_clauses(const Summary& run, const PageSetup& setup, const std::string& 
     if (cell.value > 0 && mark != std::string::npos)
       tell(std::string(each.title).replace(mark, 2, cell.text));
   }
+  if (const std::string clause = collapse_clause(run); !clause.empty() && !setup.gauges.empty())
+    tell(clause);
   Names tiers;
   double calls = 1;
   for (const Gauge& each : setup.gauges) {

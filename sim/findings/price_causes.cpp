@@ -32,6 +32,11 @@ std::string episode_cause(const Summary& run, const Summary& best,
             min_share * run.workloads[metric.of].phases[metric.phase].operations)
       continue;
     const auto main = std::ranges::max_element(causes_in(*each), {}, excess);
+    const auto is_filled = [](const Episode* other) { return other->filled.has_value(); };
+    if (const auto& pool = each->filled;
+        pool && std::ranges::none_of(best.episodes_in(metric.phase), is_filled))
+      return fmt::format("waiting requests took up the {} of {}, which shut out others", pool->noun,
+                         pool->of);
     if (!each->reasons.empty() && main->reason != "limit" && !main->text.empty())
       return (main->share < 0.5 ? "in part, " : "") + with_setting(*main);
     if (const auto& more = each->amplifier; more && each->metastable)

@@ -19,7 +19,13 @@
 namespace faultline::what_if {
 namespace {
 
-/// Fills in a part's phrase, such as "{name} on {nodes} nodes". A time is given by its mean. The
+/// A time that varies is given by its mean, as "about 3.20 ms".
+std::string time_text(const std::string& distribution) {
+  return (distribution.ends_with(')') ? "about " : "exactly ") +
+         wording::duration(Distribution::parse(distribution, Unit::duration).mean());
+}
+
+/// Fills in a part's phrase, such as "{name} on {nodes} nodes". The
 /// phrase is empty if the service lacks a setting.
 std::string size_phrase(const ServiceSettings& service, Json settings) {
   std::string text = string_at(part_of(settings).value_or(Part()).entry, {"assumes"});
@@ -28,13 +34,13 @@ std::string size_phrase(const ServiceSettings& service, Json settings) {
     const std::string key = text.substr(open + 1, text.find('}') - open - 1);
     if (!settings.contains(key) || settings[key] == "0s") return "";
     const Json& value = settings[key];
-    text.replace(
-        open, key.size() + 2,
-        key == "name" ? service.name
-        : value.is_number()
-            ? wording::number(value)
-            : wording::duration(Distribution::parse(shown_value(value), Unit::duration).mean()));
+    text.replace(open, key.size() + 2,
+                 value.is_number() ? wording::number(value)
+                 : key == "work"   ? time_text(value)
+                                   : shown_value(value));
   }
+  if (const std::size_t one = text.find(" 1 nodes"); one != std::string::npos)
+    text.erase(one + 7, 1);
   return text;
 }
 

@@ -150,6 +150,7 @@ class Textbook(ProgramCase):
         self.near(screen["rate_limiter rejects"], [1 - (1200 * 10 + 600) / 40_000], 0.01)
         slow, fast = screen["p50 latency in the spike"]
         self.assertTrue(slow > 0.3 and fast < 0.004, screen.text)
+        self.assertIn("In app, requests queued beyond their timeout", screen.text)
 
     def test_limiters_shape_a_burst(self):
         screen = Screen("compare rate_limiter:fixed_window rate_limiter:token_bucket "
