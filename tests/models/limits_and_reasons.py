@@ -140,7 +140,7 @@ class Serving(Case):
                   [{"at": "40s", "link": {"between": ["dc/web", "dc/back"],
                                           "extra_latency": "500ms"}}],
                   seconds=240, hosts={"zones": zones})
-        self.assert_named(run, "asg scale the nodes of web down to 2", "cooldown_down")
+        self.assert_named(run, "autoscaler scale the nodes of web down to 2", "cooldown_down")
         self.assertIn("fleet size: 10; min fleet size: 2", " ".join(run.output.split()))
 
 

@@ -156,7 +156,7 @@ test('a cached design is built without JSON, and runs the same when saved', asyn
   await click('Cache reads of db');
   assert.deepEqual(await endpoints(), cached);
   await click('Disconnect redis');
-  assert.deepEqual((await endpoints()).get, [{work: '1ms'}, {get: 'db'}]);
+  assert.deepEqual((await endpoints()).get, [{work}, {get: 'db'}]);
   await field('Connect to').selectOption('redis');
 
   const miss = field('on miss');

@@ -94,7 +94,7 @@ class Chains(ProgramCase):
         axis = "write_policy=write_through,ttl_only"
         output("plot", *words, "--x", axis, "--y", "stale_reads", "--out", "plot.csv")
         output("sweep", *words, "--vary", axis, "--out", "sweep", "--no-report")
-        output("plot", "sweep", "--y", "stale_reads", "--out", "sweep.csv")
+        output("plot", "sweep", "--x", "write_policy", "--y", "stale_reads", "--out", "sweep.csv")
         for file in ["plot.csv", "sweep.csv"]:
             rows = csv.DictReader(Path(file).read_text().splitlines())
             self.assertEqual([round(float(row["value"])) for row in rows], [0, 1])

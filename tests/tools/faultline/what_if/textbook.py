@@ -112,7 +112,8 @@ class Textbook(ProgramCase):
         screen = Screen("compare app+postgres cdn+app+postgres")
         self.assertGreater(screen["read p50"][0], 0.06)
         self.assertLess(screen["read p50"][1], 0.001)
-        self.near(screen["cdn hits"], [che(2000)])
+        # Each of 9 edges sees 11 reads of a key for each write that purges it.
+        self.near(screen["cdn hits"], [che(2000) * 11 / 12])
         self.near(screen["db load"], [1000, 10 + 990 * (1 - screen["cdn hits"][0])], 0.1)
 
     def test_least_connections_avoids_a_slow_server(self):
