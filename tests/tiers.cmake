@@ -25,9 +25,11 @@ set(full_tier
     sim/engine/platform_examples.sh
     sim/experiment/sweep/executors/executors.sh sim/experiment/sweep/sweep.sh
     "tools/faultline/(limits.sh|other_tools.sh|own_files.py|usability.sh)"
+    tools/faultline/what_if/store_questions.py
     "tools/import/(public_traces|round_trip).py")
 # These scripts of the full tier also run in --ci, with the option --quick.
-set(quick_in_ci release/examples.sh sim/experiment/sweep/sweep.sh tools/faultline/own_files.py)
+set(quick_in_ci release/examples.sh sim/experiment/sweep/sweep.sh tools/faultline/own_files.py
+                tools/faultline/what_if/store_questions.py)
 
 file(GLOB_RECURSE files RELATIVE ${CMAKE_CURRENT_LIST_DIR} *.cpp *.mjs *.py *.sh)
 foreach(entry IN LISTS default_tier full_tier)
