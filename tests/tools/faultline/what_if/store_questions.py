@@ -51,6 +51,11 @@ class Run:
         start, end = self.fault["from"], self.fault["to"]
         return self.served(start + 0.7 * (end - start), end - 2, side)
 
+    def side(self, pick):
+        """The name of the side of a partition with the most (max) or the fewest (min) clients."""
+        sides = self.during["sides"]
+        return pick(sides, key=lambda name: sides[name]["operations"])
+
     def harm(self, *kinds):
         return max(each["value"] for each in self.facts["harms"].values() if each["harm"] in kinds)
 
@@ -74,8 +79,8 @@ MEASURES = {
     "reads": lambda run: reads(run.during)["served_fraction"],
     "writes": lambda run: writes(run.during)["served_fraction"],
     "settled": Run.settled,
-    "majority": lambda run: run.settled("the majority"),
-    "minority": lambda run: run.settled("the minority"),
+    "majority": lambda run: run.settled(run.side(max)),
+    "minority": lambda run: run.settled(run.side(min)),
     "at_end": lambda run: run.served(0.9 * run.result["duration"], run.result["duration"]),
     # How well they are served.
     "goodput": lambda run: run.during["goodput"],
@@ -93,7 +98,7 @@ MEASURES = {
     # and in a "write_outage" no write at all is served.
     "outage": lambda run: run.outage["length"],
     "write_outage": lambda run: writes(run.during)["outage"]["longest"],
-    "majority_outage": lambda run: run.during["sides"]["the majority"]["outage"]["longest"],
+    "majority_outage": lambda run: run.during["sides"][run.side(max)]["outage"]["longest"],
     "recovery": lambda run: run.during["recovery_time"],
     "slowest": lambda run: run.during["latency"]["max"],
     # What is lost. "lost_rate" counts acknowledged writes per second of the fault.
