@@ -107,7 +107,7 @@ void settle_replicas(Parameters& parameters, const ServiceView& service, Settlem
   if (parameters.resizes && !parameters.virtual_nodes) parameters.virtual_nodes = 16;
   const bool divides_keys =
       parameters.resizes ||
-      (parameters.virtual_nodes > 1 && parameters.replicas->number < std::ssize(service.nodes));
+      (parameters.virtual_nodes && parameters.replicas->number < std::ssize(service.nodes));
   parameters.placement = std::make_shared<const Placement>(
       divides_keys && out.problems.empty() ? with_virtual_nodes(parameters, service, by_region)
                                            : Placement(regions_of_nodes(service), by_region));
