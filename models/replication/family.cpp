@@ -38,6 +38,7 @@ class RingData final : public ScenarioRules {
     if (service.model->name() != quorum::Quorum::name) return;
     auto& parameters = *static_cast<quorum::Parameters*>(service.parameters.get());
     parameters.of_cassandra = service.preset == "cassandra" || service.preset == "scylladb";
+    parameters.stacks_fallbacks = service.preset == "riak";
     // A ring that changes its size streams the rows from before the run, too.
     if (!service.initial_size || service.is_cluster()) return;
     parameters.preloaded_rows = static_cast<std::uint64_t>(draft.keys_asked_for(service));

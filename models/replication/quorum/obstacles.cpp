@@ -49,7 +49,8 @@ Obstacle Quorum::obstacle(const Inquiry& inquiry) const {
   const auto short_of = [&](const Level& level, std::string_view setting) -> Obstacle {
     const std::size_t missing = missing_among(level, targets, is_reached);
     if (missing == 0) return {within_reach(level, targets) ? nullptr : &still_suspected};
-    if (sloppy_ && inquiry.count_reached(self(), nodes()) >= level.replicas) {
+    if (sloppy_ && (parameters_.stacks_fallbacks ||
+                    inquiry.count_reached(self(), nodes()) >= level.replicas)) {
       if (!within_reach(level, targets)) return {&still_suspected};
       return {&before_handoff, "handoff_after", "x0.5"};
     }

@@ -251,7 +251,8 @@ std::string_view why_reads_regress(const Parameters& parameters) {
 }
 
 bool uses_fallbacks(const Parameters& parameters, const ServiceView& service) {
-  return *parameters.sloppy && std::ssize(service.nodes) > *parameters.replicas;
+  return *parameters.sloppy && std::ssize(service.nodes) >
+                                   (parameters.stacks_fallbacks ? 1 : parameters.replicas->number);
 }
 
 /// What keeps the store from being linearizable, in words; empty if nothing does.
@@ -340,7 +341,8 @@ void note_contradictions(const Parameters& parameters, std::int64_t nodes, Settl
       out.notes.push_back(
           "sloppy quorums do not intersect across a partition, despite on_partition: consistency");
     }
-  } else if (*parameters.sloppy && nodes == n && std::max(r, w) > 1) {
+  } else if (*parameters.sloppy && !parameters.stacks_fallbacks && nodes == n &&
+             std::max(r, w) > 1) {
     out.notes.push_back("all " + text(n) +
                         " nodes are replicas, so there are no fallback nodes and the minority side "
                         "rejects requests (use fewer replicas than nodes)");

@@ -167,7 +167,7 @@ Task<std::optional<Quorum::Read>> Quorum::read_quorum(Level level, Key key, bool
     } else if (level.regional()) {
       enough = co_await reach(level, targets, read.replies, timeout, Targets());
     } else {
-      enough = co_await read.replies.until(level.replicas, timeout);
+      enough = co_await read.replies.until(in_nodes(level, targets).replicas, timeout);
     }
     if (enough) {
       for (const auto& [from, fetched] : read.replies) read.newest.merge(fetched.record);
@@ -313,7 +313,7 @@ Task<Response> Quorum::write(Key key, Record record) {
     if (write_level_.regional()) {
       enough = co_await reach(write_level_, targets, acks, patience_[attempt], Targets());
     } else {
-      enough = co_await acks.until(write_level_.replicas, patience_[attempt]);
+      enough = co_await acks.until(in_nodes(write_level_, targets).replicas, patience_[attempt]);
     }
     if (enough) {
       confirm(key, record, targets);
@@ -423,9 +423,16 @@ Targets Quorum::targets_to_read(const Level& level, Key key) const {
   return local;
 }
 
+/// The level as a number of nodes, which is lower if the targets run several replicas each.
+Level Quorum::in_nodes(Level level, const Targets& targets) const {
+  if (sloppy_ && parameters_.stacks_fallbacks && targets.size() > 0)
+    level.replicas = std::min(level.replicas, targets.size());
+  return level;
+}
+
 /// Whether enough of them are not suspected.
 bool Quorum::within_reach(const Level& level, const Targets& targets) const {
-  if (!level.regional()) return targets.healthy >= level.replicas;
+  if (!level.regional()) return targets.healthy >= in_nodes(level, targets).replicas;
   const auto trusted = [this](EndpointId node) { return !suspects(context_.number_of(node)); };
   return missing_among(level, targets, trusted) == 0;
 }

@@ -160,6 +160,8 @@ struct Parameters : replication::ServerLimits {
   }
   bool logs_hints() const { return (hint_window || hint_rate) && sloppy == false; }
   bool gossips() const { return suspect_after && sloppy == false; }
+  /// A node runs as many fallback replicas of a key as are needed, as with Riak's vnodes.
+  bool stacks_fallbacks = false;
   bool of_cassandra = false;  ///< where a number stands for a named level
 };
 
@@ -320,6 +322,7 @@ class Quorum : public ModelNode<Quorum>, public ResizableRing, public Discoverab
   void confirm(Key key, const Record& record, const Targets& targets);
   template <class Counts>
   std::size_t missing_among(const Level& level, const Targets& targets, Counts counts) const;
+  Level in_nodes(Level level, const Targets& targets) const;
   bool within_reach(const Level& level, const Targets& targets) const;
   template <class Reply>
   Task<bool> reach(Level level, Targets targets, Replies<Reply>& replies, Duration timeout,
@@ -460,7 +463,7 @@ std::size_t Quorum::missing_among(const Level& level, const Targets& targets, Co
   for (const EndpointId node : targets.nodes()) {
     answers[size++] = {region_of(node), counts(node)};
   }
-  return answers_missing(level, std::span(answers).first(size),
+  return answers_missing(in_nodes(level, targets), std::span(answers).first(size),
                          placement().region_of(context_.number()));
 }
 
