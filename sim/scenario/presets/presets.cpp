@@ -1,6 +1,8 @@
 #include "sim/scenario/presets/presets.hpp"
 
+#include <algorithm>
 #include <map>
+#include <stdexcept>
 
 #include "sim/core/units.hpp"
 #include "sim/scenario/json/strict.hpp"
@@ -93,13 +95,42 @@ Preset parse_preset(std::string_view name, const Json& json) {
   return preset;
 }
 
+/// The parent's defaults for the parameters that `child` neither sets nor lists in "without", and
+/// then its own.
+Json merged_defaults(const Json& parent, const Json& child) {
+  const Json& own = child.at("defaults");
+  auto replaced = child.value("without", std::vector<std::string>());
+  for (const Json& entry : own) replaced.push_back(entry.at("parameter").get<std::string>());
+  Json merged = Json::array();
+  for (Json entry : parent.at("defaults")) {
+    if (std::ranges::count(replaced, entry.at("parameter").get<std::string>()) > 0) continue;
+    entry["basis"] = "As in the preset " + child.at("extends").get<std::string>() + ".";
+    merged.push_back(std::move(entry));
+  }
+  for (const Json& entry : own) merged.push_back(entry);
+  return merged;
+}
+
+/// A preset's file, as a merge patch (RFC 7386) of the preset that it "extends".
+Json extended_preset(const std::string& name) {
+  const std::vector<PresetFile> files = preset_files();
+  const auto file = std::ranges::find(files, std::string_view(name), &PresetFile::name);
+  if (file == files.end()) throw std::logic_error("a preset extends the unknown preset " + name);
+  Json own = parse_strict(file->json);
+  if (!own.contains("extends")) return own;
+  Json merged = extended_preset(own.at("extends").get<std::string>());
+  own["defaults"] = merged_defaults(merged, own);
+  merged.merge_patch(own);
+  return merged;
+}
+
 }  // namespace
 
 const std::vector<Preset>& presets() {
   static const std::vector<Preset> all = [] {
     std::vector<Preset> parsed;
     for (const PresetFile& file : preset_files()) {
-      parsed.push_back(parse_preset(file.name, parse_strict(file.json)));
+      parsed.push_back(parse_preset(file.name, extended_preset(std::string(file.name))));
     }
     return parsed;
   }();
