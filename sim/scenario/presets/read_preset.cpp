@@ -1,6 +1,7 @@
 #include "sim/scenario/presets/read_preset.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <span>
 
 #include <fmt/format.h>
@@ -58,6 +59,22 @@ Json scaled_default(const Preset& preset, const PresetDefault& entry,
     }
   }
   return entry.value;
+}
+
+/// The default of apply_work where the scenario sets write_work. A slow write costs a replica the
+/// same share of the leader's time as the preset's own write, up to all of it.
+Json apply_work_for(const Reading& reading, const Json& write_work, const Preset& preset,
+                    const PresetDefault& entry) {
+  auto usual = std::ranges::find(preset.defaults, "write_work", &PresetDefault::parameter);
+  if (usual == preset.defaults.end())
+    usual = std::ranges::find(preset.defaults, "work", &PresetDefault::parameter);
+  if (usual == preset.defaults.end() || !write_work.is_string()) return entry.value;
+  const double own = seconds_in(entry.value);
+  const double share = std::min(1.0, own / seconds_in(usual->value));
+  const double mean =
+      Distribution::parse(write_work.get<std::string>(), Unit::duration, reading.folder).mean();
+  if (!std::isfinite(mean)) return entry.value;
+  return print_duration(from_seconds(std::max(own, share * mean)));
 }
 
 /// Null unless the default depends on the memory of the service's instance type.
@@ -193,6 +210,8 @@ void apply_preset(Reading& reading, const Preset& preset, ServiceSettings& servi
     if (std::ranges::any_of(entry.unless, is_set)) continue;
     const ParameterInfo& info = *list.find(entry.parameter);
     Json value = scaled_default(preset, entry, service, *at.value);
+    if (entry.parameter == "apply_work" && has_key(*at.value, "write_work"))
+      value = apply_work_for(reading, current_value(service, "write_work"), preset, entry);
     if (Json sized = default_by_memory(reading, entry, service); !sized.is_null()) {
       value = std::move(sized);
     }
