@@ -1,6 +1,7 @@
 // A client library that keeps to one node until its connection fails, and then tries its list of
 // hosts from the start: libpq, ZooKeeper's clients, and Redis clients that ask the sentinels. Each
 // silent host on the way costs a connect_timeout.
+#include <algorithm>
 #include <array>
 #include <utility>
 
@@ -19,6 +20,9 @@ class OneNode final : public ClientLibrary {
   struct Pool {
     Connection* current = nullptr;
     bool searching = false;
+    /// Requests that waited for the search are sent with only a part of their timeout left. Until
+    /// they have all ended, a timeout is no sign that `current` is silent.
+    Time trusted_until{};
   };
 
   Connection* choose(bool reads, Duration timeout) override {
@@ -42,6 +46,7 @@ class OneNode final : public ClientLibrary {
       fail_requests(reads, now() - began);
     } else {
       ++pool.current->idle;
+      pool.trusted_until = now() + timeout;
       wake_requests();
     }
   }
@@ -93,6 +98,10 @@ class OneNode final : public ClientLibrary {
 
   void timed_out(Connection& connection, Time sent) override {
     if (!settings_.silence_timeout) {
+      const auto trusts = [&](const Pool& pool) {
+        return pool.current == &connection && now() < pool.trusted_until;
+      };
+      if (std::ranges::any_of(pools_, trusts)) return;
       connection.role.reset();
     } else if (!std::exchange(connection.stalled, true)) {
       run_in_background(await_answer(connection, sent));
