@@ -34,7 +34,8 @@ LibrarySettings parse_driver(const Json& json) {
           .leases = leases.at(json.value("leases", "none")),
           .reconnect_factor = json.value("reconnect_factor", 1.0),
           .max_reconnect_delay = duration("max_reconnect_delay"),
-          .reconnect_jitter = json.value("reconnect_jitter", 0.0)};
+          .reconnect_jitter = json.value("reconnect_jitter", 0.0),
+          .deny_list = json.value("deny_list", false)};
 }
 
 std::vector<PresetDefault> parse_defaults(const Json& list) {

@@ -3,7 +3,9 @@
 // silent host on the way costs a connect_timeout.
 #include <algorithm>
 #include <array>
+#include <set>
 #include <utility>
+#include <vector>
 
 #include "sim/components/rpc/library/client_library.hpp"
 #include "sim/model/context.hpp"
@@ -54,10 +56,20 @@ class OneNode final : public ClientLibrary {
   Task<Connection*> first_that_takes(bool reads, Duration timeout) {
     const bool by_sentinel = settings_.discovery == LibrarySettings::Discovery::sentinel;
     Connection* last_resort = nullptr;  // libpq's prefer-standby, redis-py's slave_for
-    for (Connection& host : connections_) {
+    std::vector<Connection*> hosts;
+    for (Connection& host : connections_) hosts.push_back(&host);
+    const auto is_allowed = [this](const Connection* host) {
+      return !denied_.contains(host->node);
+    };
+    std::ranges::stable_partition(hosts, is_allowed);
+    bool any_answered = false;
+    for (Connection* const next : hosts) {
+      if (any_answered && !is_allowed(next)) continue;
+      Connection& host = *next;
       // The sentinel beside a frozen server answers, so that only the server is waited for.
       const bool is_frozen = by_sentinel && client_.world().endpoint(host.node).paused();
       co_await connect(host, is_frozen ? timeout : settings_.connect_timeout.value_or(timeout));
+      any_answered |= host.role.has_value();
       if (reads && is_last_resort(host.node)) {
         if (host.takes(reads)) last_resort = &host;
         continue;
@@ -103,9 +115,20 @@ class OneNode final : public ClientLibrary {
       };
       if (std::ranges::any_of(pools_, trusts)) return;
       connection.role.reset();
+      if (settings_.deny_list && denied_.insert(connection.node).second)
+        run_in_background(allow_when_up(connection.node));
     } else if (!std::exchange(connection.stalled, true)) {
       run_in_background(await_answer(connection, sent));
     }
+  }
+
+  Task<> allow_when_up(EndpointId node) {
+    for (Connection probe{node};;) {
+      co_await connect(probe, settings_.connect_timeout.value_or(poll_interval));
+      if (probe.role) break;
+      co_await Sleep(client_, poll_interval);
+    }
+    denied_.erase(node);
   }
 
   /// Until the server is in touch with its quorum again, or closes the connection.
@@ -120,6 +143,7 @@ class OneNode final : public ClientLibrary {
   }
 
   std::array<Pool, 2> pools_{};
+  std::set<EndpointId> denied_;  ///< These hosts are tried only if no other host answers.
   bool asks_sentinels_ = false;
 };
 

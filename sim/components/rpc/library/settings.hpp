@@ -41,6 +41,8 @@ struct LibrarySettings {
   double reconnect_factor = 1;
   std::optional<Duration> max_reconnect_delay{};
   double reconnect_jitter = 0;  ///< each pause varies by up to this fraction, either way
+  /// A search of the host list skips a host on which a request has timed out, until it answers.
+  bool deny_list = false;
 
   /// Whether all requests to a node share one connection. Otherwise each takes one from a pool.
   bool multiplexes() const {
