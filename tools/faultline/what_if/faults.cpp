@@ -32,6 +32,11 @@ std::string with_service_name(const Json& scenario, const std::string& target) {
   return service + target.substr(owner.size());
 }
 
+bool names_site(const Topology& topology, const std::string& name) {
+  return std::ranges::count(topology.regions, name) > 0 ||
+         std::ranges::count(topology.zones, name, &Zone::name) > 0;
+}
+
 class IncidentReader {
  public:
   IncidentReader(const Json& written, const Scenario& scenario)
@@ -224,6 +229,11 @@ Incident incident_of(const std::string& option, const std::string& value, const 
       is_clock && colon == std::string::npos ? reader.clock_target() : value.substr(0, colon));
   if (targets.empty()) return {};
   const std::string names = fmt::format("{}", fmt::join(targets, ", "));
+  const auto is_site = [&](const std::string& each) { return names_site(scenario.topology, each); };
+  if (option == "crash" && std::ranges::any_of(targets, is_site)) {
+    Json crash = {{"target", targets}, {"disk", "unsynced_lost"}};
+    return {{{"crash", crash}}, "crash of " + names + reader.remark()};
+  }
   if (option == "crash" || option == "pause")
     return {{{option, targets}}, option + " of " + names + reader.remark()};
   if (is_clock) {

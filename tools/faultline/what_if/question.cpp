@@ -345,6 +345,10 @@ void Question::add_incident(const Given& option, const Scenario& calm) {
   const auto is_same = [&](const Json& stored) {
     Json asked = stored;
     if (!incident.entry.is_null()) asked.update(incident.entry);
+    // Older folders have only the targets of a site's crash.
+    if (member_at(stored, {"crash"}).is_array() &&
+        stored["crash"] == member_at(asked, {"crash", "target"}))
+      asked["crash"] = stored["crash"];
     if (given_start) asked["at"] = span_text(at);
     if (given_length && lasts) asked["for"] = span_text(length);
     return asked == stored;
