@@ -25,6 +25,16 @@ bool can_lose_unsynced(const Scenario& scenario) {
   });
 }
 
+void schedule_crashes(Workload& workload, const Scenario& scenario,
+                      std::span<const FaultSpan> spans) {
+  auto* const owner = dynamic_cast<WithClients*>(&workload);
+  if (owner == nullptr) return;
+  for (const FaultSpan& span : spans) {
+    if (const auto* crash = std::get_if<CrashFault>(&scenario.faults[span.fault].fault))
+      owner->clients().schedule_crash(crash->hosts, span.from + crash->notice, span.to);
+  }
+}
+
 /// How many requests whoever asks a service may have at one of its nodes. A name has no nodes that
 /// do anything: it is what the services say that it stands for; if they differ, the least.
 std::optional<std::int64_t> window_of(const Scenario& scenario, std::uint32_t position) {
@@ -156,6 +166,7 @@ void Run::build_workloads() {
     history_.workloads.push_back(scenario_.workloads[i].name);
     const std::size_t first_client = world_.endpoints.size();
     workloads_.push_back(make_workload(static_cast<std::uint16_t>(i)));
+    schedule_crashes(*workloads_.back(), scenario_, spans_);
     const std::size_t target = target_of(scenario_, i);
     for (std::size_t client = first_client; client < world_.endpoints.size(); ++client) {
       recorder_->count_client(target, i, *world_.endpoints[client]);

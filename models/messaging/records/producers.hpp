@@ -11,7 +11,7 @@
 
 namespace faultline::messaging {
 
-class Producers final : public Workload {
+class Producers final : public Workload, public WithClients {
  public:
   /// See parameters() for meanings, ranges and defaults in words.
   struct Parameters {
@@ -32,6 +32,7 @@ class Producers final : public Workload {
   void start() override { schedule(); }
   bool exhausted() const override { return exhausted_; }
   void add_streams(StreamDigests& digests) const override;
+  Clients& clients() override { return clients_; }
 
  private:
   void schedule();

@@ -4,6 +4,7 @@
 #include <chrono>
 #include <utility>
 
+#include "sim/engine/platform_file.hpp"
 #include "sim/model/flushable.hpp"
 #include "sim/scenario/fault/random_crashes.hpp"
 
@@ -209,7 +210,11 @@ void FaultInjector::crash(const CrashFault& fault) {
         std::find(fault.hosts.begin(), fault.hosts.end(), host) != fault.hosts.end();
     service.crash(node.number, fault.disk, with_host);
   }
-  for (const HostId host : fault.hosts) simulation_.machine(host).reset();
+  for (const HostId host : fault.hosts) {
+    // Clients still finish the requests that they have in flight.
+    if (!simulation_.topology().hosts[index_of(host)].name.starts_with(clients_prefix))
+      simulation_.machine(host).reset();
+  }
 }
 
 void FaultInjector::end(std::size_t, const CrashFault& fault) {

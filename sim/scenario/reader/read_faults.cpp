@@ -133,13 +133,15 @@ class FaultReader {
       read_targets(at, crash.nodes, crash.hosts, [&](ObjectReader& details) {
         details.table(tables::crash(), &crash);
         if (const auto each = details.take("each")) reading_.boolean(*each);
+        const auto clients = details.take("clients");
+        return clients && reading_.boolean(*clients).value_or(false);
       });
       check_notice(crash, at.pointer);
       if (crash.whole_host.value_or(false)) add_hosts_of_nodes(crash);
       fault_.fault = crash;
     } else if (kind == "pause") {
       PauseFault pause;
-      read_targets(at, pause.nodes, pause.hosts, [](ObjectReader&) {});
+      read_targets(at, pause.nodes, pause.hosts, [](ObjectReader&) { return false; });
       fault_.fault = pause;
     } else if (kind == "region_outage") {
       CrashFault crash;
@@ -202,15 +204,17 @@ class FaultReader {
     }
   }
 
-  /// Whom a crash or a pause strikes: names, or {"target": names, ...}.
+  /// Whom a crash or a pause strikes: names, or {"target": names, ...}. `details` reads the
+  /// other keys, and returns whether a place includes the hosts of its clients.
   template <class Details>
   void read_targets(const Located& at, std::vector<NodeRef>& nodes, std::vector<HostId>& hosts,
                     Details details) {
     Located targets = at;
+    bool with_clients = false;
     if (at.value->is_object()) {
       ObjectReader object(reading_, at);
       const auto target = object.take("target");
-      details(object);
+      with_clients = details(object);
       if (!target) {
         reading_.problem(at.pointer, "missing \"target\" (nodes or hosts, as in \"store/1\")");
         return;
@@ -223,8 +227,14 @@ class FaultReader {
       if (const auto node = reading_.node(name, pointer)) {
         nodes.push_back(*node);
       } else {
-        append(hosts, reading_.hosts(name, pointer, false));
+        append(hosts, reading_.hosts(name, pointer, with_clients));
       }
+    }
+    const std::vector<HostId>& clients = reading_.scenario.client_hosts;
+    if (with_clients && !reading_.is_at_fault(at.pointer) &&
+        std::ranges::find_first_of(hosts, clients) == hosts.end()) {
+      reading_.problem(pointer_to(at.pointer, "clients"),
+                       "the target has no clients (name their region or zone, or remove it)");
     }
     keep_first(hosts);
   }

@@ -38,6 +38,9 @@ Json fault_schema() {
   crash["anyOf"][1]["properties"]["each"] =
       described({{"type", "boolean"}},
                 "with mtbf and mttr: each node or host of the target fails independently");
+  crash["anyOf"][1]["properties"]["clients"] = described(
+      {{"type", "boolean"}},
+      "the clients in the target's regions and zones move to their workload's nearest other site");
   Json delay = strike(tables::delay_fault(), false);
   delay["required"].push_back("latency");
   const Json kinds = {

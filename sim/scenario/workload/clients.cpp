@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "sim/components/naming/resolver.hpp"
+#include "sim/components/transport/tcp_layer.hpp"
 #include "sim/model/token_aware.hpp"
 #include "sim/scenario/cluster/cluster.hpp"
 #include "sim/scenario/workload/later.hpp"
@@ -134,6 +135,46 @@ void Clients::add_streams(StreamDigests& digests) const {
   digests[settings_.name + "/backoff"] = backoff_.digest();
 }
 
+void Clients::schedule_crash(const std::vector<HostId>& hosts, Time from, Time to) {
+  for (std::size_t site = 0; site < clients_.size() && from < to; ++site) {
+    if (std::ranges::count(hosts, clients_[site]->endpoint.host()) == 0) continue;
+    world_.queue.at(from, on_crash, this, site);
+    if (to != never) world_.queue.at(to, on_restart, this, site);
+  }
+}
+
+void Clients::on_crash(void* clients, std::uint64_t site) {
+  auto& self = *static_cast<Clients*>(clients);
+  ++self.clients_[site]->crashes;
+  self.choose_substitutes();
+}
+
+void Clients::on_restart(void* clients, std::uint64_t site) {
+  auto& self = *static_cast<Clients*>(clients);
+  Client& client = *self.clients_[site];
+  if (--client.crashes > 0) return;
+  if (TcpLayer* const tcp = TcpLayer::of(self.world_)) {
+    for (const EndpointId node : self.called_.nodes) tcp->disconnect(client.endpoint.id(), node);
+  }
+  client.callers.emplace_back(client.endpoint, self.backoff_, self.called_, self.calls_);
+  self.choose_substitutes();
+}
+
+void Clients::choose_substitutes() {
+  for (const auto& client : clients_) {
+    client->substitutes.clear();
+    if (client->crashes == 0) continue;
+    Duration nearest = Duration::max();
+    for (std::size_t site = 0; site < clients_.size(); ++site) {
+      const Client& other = *clients_[site];
+      const Duration distance = world_.distance(client->endpoint.host(), other.endpoint.host());
+      if (other.crashes > 0 || distance > nearest) continue;
+      if (distance < std::exchange(nearest, distance)) client->substitutes.clear();
+      client->substitutes.push_back(site);
+    }
+  }
+}
+
 Request Clients::request(std::size_t session, OperationKind kind, Key key) {
   Request request;
   request.kind = kind;
@@ -246,8 +287,9 @@ void Clients::Call::remember_token(const Response& response) {
 
 /// Precondition: requests are no datagrams.
 [[gnu::noinline]] Transport* Clients::transport_of(std::size_t session) {
-  if (connections_.size() <= session) connections_.resize(sessions_.size());
-  TransportRef& connections = connections_[session];
+  std::vector<TransportRef>& of_site = client_of(session).connections;
+  if (of_site.size() <= session) of_site.resize(sessions_.size());
+  TransportRef& connections = of_site[session];
   if (connections.get() == nullptr) {
     Duration longest = settings_.timeout;  // connections must not give up before a request does
     for (const auto& later : settings_.later) longest = std::max(longest, later.settings->timeout);
@@ -259,11 +301,11 @@ void Clients::Call::remember_token(const Response& response) {
 /// Has the operation ask the addresses that the target's name stands for now. False if it has none.
 Task<bool> Clients::look_up(std::size_t session, Route& route) {
   if (bearings_.size() <= session) bearings_.resize(session + 1);
-  Endpoint& endpoint = client_of(session).endpoint;
+  Endpoint& endpoint = endpoint_of(session);
   const auto bearings_of = [&](std::size_t one) -> Bearings& {
     if (!bearings_[one]) {
       bearings_[one].reset(
-          new Bearings{{endpoint, *name_, sessions_[one].number, client_of(one).caller().health()},
+          new Bearings{{endpoint, *name_, sessions_[one].number, home_of(one).caller().health()},
                        {Contact::in_order, {}}});
     }
     return *bearings_[one];

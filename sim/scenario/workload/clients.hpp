@@ -45,8 +45,8 @@ class Clients {
   /// How many endpoints there are; SessionPool::Session::client is one of them.
   std::size_t sites() const { return clients_.size(); }
   /// Where the tasks of a session run.
-  Endpoint& endpoint_of(std::size_t session) { return client_of(session).endpoint; }
-  std::uint16_t region_of(std::size_t session) { return client_of(session).region; }
+  Endpoint& endpoint_of(std::size_t session) { return home_of(session).endpoint; }
+  std::uint16_t region_of(std::size_t session) { return home_of(session).region; }
   OperationLog& log() { return log_; }
 
   /// A request with what the session knows: its token and the version of its shard map.
@@ -59,6 +59,10 @@ class Clients {
   class Call;
   bool target_is_name() const { return name_.has_value(); }
 
+  /// While their host is down, sessions send from the nearest sites that are up, if there are any,
+  /// but still count for their own site. They return to a restarted driver.
+  void schedule_crash(const std::vector<HostId>& hosts, Time from, Time to);
+
   void add_streams(StreamDigests& digests) const;
 
  private:
@@ -69,17 +73,29 @@ class Clients {
     Caller& caller() { return callers.back(); }
 
     Endpoint endpoint;
-    /// A new one for each new retry budget. The earlier ones finish their calls.
+    /// A new one for each restart and each new retry budget. The earlier ones finish their calls.
     std::list<Caller> callers;
     std::uint16_t region;
     NodeOrder order;
     RegisteredNodes registered;
     std::vector<std::optional<NodeOrder>> copies;  ///< behind the target, by number, once asked
+    std::vector<TransportRef> connections;         ///< by session, if they have any
+    int crashes = 0;                               ///< in force now
+    std::vector<std::size_t> substitutes;          ///< the sites that its sessions have moved to
   };
   /// What a session knows of the addresses behind the target's name.
   struct Bearings;
 
-  Client& client_of(std::size_t session) { return *clients_[sessions_[session].client]; }
+  Client& home_of(std::size_t session) { return *clients_[sessions_[session].client]; }
+  /// The site from which a session sends now.
+  std::size_t sender_of(std::size_t session) {
+    const std::vector<std::size_t>& others = home_of(session).substitutes;
+    return others.empty() ? sessions_[session].client : others[scatter(session) % others.size()];
+  }
+  Client& client_of(std::size_t session) { return *clients_[sender_of(session)]; }
+  static void on_crash(void* clients, std::uint64_t site);
+  static void on_restart(void* clients, std::uint64_t site);
+  void choose_substitutes();
   Route begin_call(std::size_t session, const Request& request, std::uint64_t draw);
   const NodeOrder& nodes_for(std::size_t session, const Request& request);
   bool may_be_lost() const { return map_ && map_->changes(); }
@@ -102,8 +118,14 @@ class Clients {
   std::optional<Upstream> name_;                     ///< the target, if it is a name
   std::vector<std::unique_ptr<Bearings>> bearings_;  ///< by session, once it has looked up the name
   SessionPool sessions_;
-  std::vector<TransportRef> connections_;  ///< by session, if they have any
   TokenCache tokens_;
+};
+
+/// A workload whose clients can crash with their site.
+class WithClients {
+ public:
+  virtual ~WithClients() = default;
+  virtual Clients& clients() = 0;
 };
 
 /// Awaited as an RpcCall is. Counts the attempts of an operation, and keeps the session's token and

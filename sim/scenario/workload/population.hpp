@@ -30,7 +30,7 @@
 
 namespace faultline {
 
-class Population final : public Workload {
+class Population final : public Workload, public WithClients {
  public:
   explicit Population(const WorkloadContext& context);
 
@@ -44,6 +44,7 @@ class Population final : public Workload {
   std::size_t sessions() const { return clients_.sessions().size(); }
 
   void add_streams(StreamDigests& digests) const override;
+  Clients& clients() override { return clients_; }
 
  private:
   using Plan = OperationGenerator::Plan;

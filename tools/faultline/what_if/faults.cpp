@@ -9,6 +9,7 @@
 
 #include "sim/core/plain_text.hpp"
 #include "sim/experiment/cap/partitions.hpp"
+#include "sim/model/key_layout.hpp"
 #include "sim/scenario/fault/roles.hpp"
 #include "sim/scenario/fault/stamping_clients.hpp"
 #include "sim/scenario/presets/real_names.hpp"
@@ -35,6 +36,26 @@ std::string with_service_name(const Json& scenario, const std::string& target) {
 bool names_site(const Topology& topology, const std::string& name) {
   return std::ranges::count(topology.regions, name) > 0 ||
          std::ranges::count(topology.zones, name, &Zone::name) > 0;
+}
+
+/// Whether clients have to leave the `lost` sites, and have another site to go to. Clients of a
+/// store or a broker are application servers. Other clients are users, who outlive a data centre.
+bool moves_clients(const Scenario& scenario, const Targets& lost) {
+  const Topology& topology = scenario.topology;
+  const auto is_lost = [&](const auto& site) {
+    const Host& host = topology.hosts[index_of(scenario.client_hosts[site.first])];
+    return std::ranges::count(lost, topology.regions[host.region]) > 0 ||
+           std::ranges::count(lost, topology.zones[host.zone].name) > 0;
+  };
+  bool moves = false;
+  for (std::size_t i = 0; i < scenario.workloads.size(); ++i) {
+    const auto& model = *scenario.services[target_of(scenario, i)].model;
+    if (!model.keeps_data() && !is_broker(model) && !implements(model, ShardRouter::interface_name))
+      return false;
+    const auto& sites = scenario.workloads[i].from;
+    moves |= std::ranges::any_of(sites, is_lost) && !std::ranges::all_of(sites, is_lost);
+  }
+  return moves;
 }
 
 class IncidentReader {
@@ -232,7 +253,11 @@ Incident incident_of(const std::string& option, const std::string& value, const 
   const auto is_site = [&](const std::string& each) { return names_site(scenario.topology, each); };
   if (option == "crash" && std::ranges::any_of(targets, is_site)) {
     Json crash = {{"target", targets}, {"disk", "unsynced_lost"}};
-    return {{{"crash", crash}}, "crash of " + names + reader.remark()};
+    const bool moves = moves_clients(scenario, targets);
+    if (moves) crash["clients"] = true;
+    return {{{"crash", crash}},
+            "crash of " + names + reader.remark() +
+                (moves ? " (its clients move to the nearest site)" : "")};
   }
   if (option == "crash" || option == "pause")
     return {{{option, targets}}, option + " of " + names + reader.remark()};
