@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "sim/components/naming/resolver.hpp"
+#include "sim/components/rpc/library/settings.hpp"
 #include "sim/components/transport/tcp_layer.hpp"
 #include "sim/model/token_aware.hpp"
 #include "sim/scenario/cluster/cluster.hpp"
@@ -53,6 +54,14 @@ Upstream called_by_clients(const Service& target, const Upstream& mapped) {
   called.library = target.settings().library;
   called.monitor = target.monitor();
   return called;
+}
+
+/// A rule that the workload has chosen is not given up for the leader. The exception is round robin
+/// at a store whose driver has connection pools: it still keeps one pool for the primary.
+bool follows_leader(WorkloadSettings::ContactRule rule, const Upstream& called) {
+  return rule == WorkloadSettings::ContactRule::model ||
+         (rule == WorkloadSettings::ContactRule::round_robin && called.library != nullptr &&
+          !called.library->multiplexes());
 }
 
 /// The sites that have sessions, in ascending order.
@@ -228,10 +237,9 @@ const NodeOrder& Clients::nodes_for(std::size_t session, const Request& request)
                                      std::uint64_t draw)
     : Call(all, session, request, all.begin_call(session, request, draw)) {}
 
-/// A rule that the workload has chosen is not given up for the leader.
 Clients::Call::Call(Clients& all, std::size_t session, Request& request, const Route& route)
     : NodeSelection(route, request.reads(), all.client_of(session).caller().health(),
-                    all.settings_.contact == WorkloadSettings::ContactRule::model),
+                    follows_leader(all.settings_.contact, all.called_)),
       all_(all),
       session_(session),
       request_(request),

@@ -391,7 +391,13 @@ void Question::spread_replica_reads() {
   if (preset->driver->multiplexes() ||
       preset->driver->discovery == LibrarySettings::Discovery::monitor)
     return;
+  const bool prefers_replicas = string_at(db, {"read_from"}).ends_with("followers");
   document_.set(client, "failover");
+  // The nearest replica would take all the reads of its zone, however many other zones have.
+  const std::string contact = "/workloads/clients/contact";
+  if (is_store_ && prefers_replicas && !is_resumed_ && !options_.contains(contact) &&
+      read().topology.regions.size() == 1)
+    document_.set(contact, "round_robin");
   assumptions_.emplace_back("clients spread reads over replicas");
 }
 
