@@ -44,7 +44,7 @@ struct Durable final : DurableState, LogsWrites {
   };
   std::unique_ptr<Disk> disk = std::make_unique<Disk>(*this);
   bool was_leader = false;           ///< and its configuration file still says so
-  bool was_saved = false;            ///< by its last process, as that stopped (save_on_shutdown)
+  bool was_saved = false;            ///< by its last process, as that stopped cleanly
   std::unique_ptr<DataFiles> files;  ///< the table's
 };
 

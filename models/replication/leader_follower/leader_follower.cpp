@@ -66,6 +66,7 @@ LeaderFollower::LeaderFollower(Context& context, const Parameters& parameters, D
       storage_(make_storage(context, parameters.storage, durable.files)) {
   // Nothing to take back after a power loss where nothing outlives even a crash.
   if (parameters_.durability == Durability::memory) durable_.set_journaled(false);
+  if (parameters_.log_flush_interval) durable_.set_journaled(true);
 }
 
 void LeaderFollower::start() {
@@ -76,6 +77,13 @@ void LeaderFollower::start() {
   if (parameters_.durability == Durability::memory && !first_boot && !was_saved) {
     for (const Key key : disk().table.keys()) holds(key, nil);
     durable_.disk = std::make_unique<Durable::Disk>(durable_);
+  } else if (parameters_.log_flush_interval && !first_boot && !was_saved) {
+    // The log buffer has died with the process.
+    const std::vector<Key> keys = disk().table.keys();
+    durable_.lose_unstable();
+    for (const Key key : keys) {
+      if (disk().table.find(key) == nullptr) holds(key, nil);
+    }
   }
   for (const Key key : disk().table.keys()) {
     const Stored& stored = *disk().table.find(key);

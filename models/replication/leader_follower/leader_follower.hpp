@@ -160,8 +160,8 @@ class LeaderFollower : public LedNode<LeaderFollower>,
   void prepare_restart() override { switchover_.prepare_restart(); }
   void begin_shutdown() override { switchover_.begin_shutdown(); }
   void hang_up() override {
-    durable_.was_saved =
-        parameters_.save_on_shutdown && (switchover_.stopping() || is_terminating());
+    durable_.was_saved = (parameters_.save_on_shutdown || parameters_.log_flush_interval) &&
+                         (switchover_.stopping() || is_terminating());
     failover_->process_ends();
   }
   void reconfigure() override { group_.reconfigure(parameters_); }

@@ -8,9 +8,13 @@
 namespace faultline::leader_follower {
 namespace {
 constexpr ObstacleKind slow_write{"disk_stall", "{node} was stalled by a slow write to its log"};
+/// Beyond this, an asynchronous commit waits for the disk. It is the limit of PostgreSQL's default
+/// for wal_buffers.
+constexpr Bytes max_buffered_bytes = 16U << 20U;
 }  // namespace
 
 void LogWriter::persist() {
+  flush_requested_ = true;
   if (parameters_.durability == Durability::memory) {
     persisted_ = log().last();
     listener_.advance_commit();
@@ -19,12 +23,37 @@ void LogWriter::persist() {
   }
 }
 
+void LogWriter::buffer() {
+  if (!std::exchange(flushes_periodically_, true)) spawn(flush_periodically());
+  fill_buffer();
+  if (buffered_ < log().last()) persist();
+  listener_.advance_commit();
+}
+
+void LogWriter::fill_buffer() {
+  buffered_ = std::max(accepted(), log().first() - 1);
+  while (buffered_ < log().last() && buffered_bytes_ < max_buffered_bytes)
+    buffered_bytes_ += log().at(++buffered_).bytes();
+}
+
+/// The random phase keeps a crash at a round time from always following a flush.
+Task<> LogWriter::flush_periodically() {
+  const Duration interval = *parameters_.log_flush_interval;
+  co_await sleep(from_seconds(random().uniform(0, seconds(interval))));
+  for (;;) {
+    persist();
+    co_await sleep(interval);
+  }
+}
+
 /// One batch after the other; the disk shares each sync with its other logs (machine.cpp). An entry
 /// counts once the storage engine has it, too: who cannot keep up lags behind visibly.
 Task<> LogWriter::write_back() {
   assert(!writing_back_ && persisted_ <= log().last());
   writing_back_ = true;
-  while (persisted_ < log().last()) {
+  while ((flush_requested_ ? persisted_ : accepted()) < log().last()) {
+    flush_requested_ = false;
+    const Bytes flushed = buffered_bytes_;
     write_began_ = context_.elapsed();
     const Index target = write_target_ = log().last();
     const std::uint64_t truncations = truncations_;
@@ -34,6 +63,7 @@ Task<> LogWriter::write_back() {
     if (!postpones_writes()) co_await context_.disk_write(std::exchange(unwritten_, 0));
     if (parameters_.durability == Durability::fsync) co_await context_.sync(durable_);
     if (storage_) co_await change_rows(persisted_ + 1, target);
+    buffered_bytes_ -= flushed;
     disk_batches_.reached(++batches_written_);
     if (truncations != truncations_) continue;  // other entries stand there now
     persisted_ = target;

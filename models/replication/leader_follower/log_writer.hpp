@@ -33,6 +33,8 @@ class LogWriter : protected Part {
 
   /// Begins to write what the log has gained.
   void persist();
+  /// Leaves what the log has gained in memory until the next periodic flush (log_flush_interval).
+  void buffer();
   Task<> sync_after_crash();
   /// With durability: write. False if it leaves the syncs to the operating system.
   virtual bool start_periodic_sync() { return false; }
@@ -42,16 +44,19 @@ class LogWriter : protected Part {
   void truncate(Index kept) {
     ++truncations_;
     persisted_ = std::min(persisted_, kept);
+    buffered_ = std::min(buffered_, kept);
   }
   std::uint64_t truncations() const { return truncations_; }
 
   const Waits& waits() const { return waits_; }
   /// The log is as durable as the parameters ask up to here.
   Index persisted() const { return persisted_; }
+  /// The log is persisted, or in the buffer of an asynchronous commit, up to here.
+  Index accepted() const { return std::max(persisted_, buffered_); }
   /// What a lock or a monitor compares to choose a successor.
   Position persisted_end() const { return {log().term_at(persisted_), persisted_}; }
   /// Up to where its own disk lets this node apply the log.
-  Index applicable() const { return waits_.applying ? persisted_ : log().last(); }
+  Index applicable() const { return waits_.applying ? accepted() : log().last(); }
   bool may_ship(Index index) const {
     return !waits_.shipping || parameters_.durability == Durability::memory || index <= persisted_;
   }
@@ -76,6 +81,8 @@ class LogWriter : protected Part {
  private:
   /// Whether a batch stays in memory until the next is written.
   virtual bool postpones_writes() const { return false; }
+  void fill_buffer();
+  Task<> flush_periodically();
   Task<> write_back();
   Task<> change_rows(Index first, Index last);
   template <class Action>
@@ -88,6 +95,10 @@ class LogWriter : protected Part {
   Storage* const storage_;
   const Waits waits_;
   Index persisted_ = 0;
+  Index buffered_ = 0;
+  Bytes buffered_bytes_ = 0;
+  bool flushes_periodically_ = false;
+  bool flush_requested_ = false;  ///< persist() was called after the present batch began.
   std::uint64_t truncations_ = 0;
   bool writing_back_ = false;
   Time write_began_{};      ///< in simulated time

@@ -233,6 +233,10 @@ const ParameterTable<Parameters>& LeaderFollower::parameters() {
               {"background", LogSync::background,
                "only a node's acknowledgement waits, and a follower's can stand in for the "
                "leader's; needs failover: election (ZooKeeper)"}}),
+      duration("log_flush_interval", &Parameters::log_flush_interval,
+               "asynchronous commit, with acks 0 and durability fsync: the leader acknowledges "
+               "from memory and syncs its log this often, so any crash loses the latest writes; "
+               "off by default and with 0s (PostgreSQL: wal_writer_delay)"),
       integer("catch_up_batch", &Parameters::catch_up_batch,
               "maximum log entries per message to a follower that is catching up")
           .between(1, 1'000'000),
@@ -296,6 +300,17 @@ void derive(Parameters& parameters, const Members& members, Settlement& out) {
                             ", which makes a majority with the leader");
         break;
     }
+  }
+}
+
+void settle_log_flush(Parameters& parameters, Settlement& out) {
+  if (parameters.log_flush_interval == 0s) parameters.log_flush_interval.reset();
+  if (!parameters.log_flush_interval) return;
+  if (*parameters.acks > 0 || parameters.durability != Durability::fsync) {
+    out.notes.emplace_back("log_flush_interval has no effect without acks 0 and durability fsync");
+    parameters.log_flush_interval.reset();
+  } else if (*parameters.log_flush_interval < 1ms) {
+    out.problems.push_back({"log_flush_interval", "is too short (use 1ms or more, or 0s)"});
   }
 }
 
@@ -460,6 +475,11 @@ void explain_anomalies(const Parameters& parameters, std::int64_t followers, Set
       out.split_because =
           "a leader takes writes until it notices the partition (election_timeout_min)";
   }
+  if (parameters.log_flush_interval &&
+      (followers == 0 || parameters.log_sync == LogSync::before_shipping)) {
+    out.lost_because = "a write is acknowledged before its log is flushed (log_flush_interval)";
+    return;
+  }
   if (followers == 0) return;
   const std::string few_acks = "a write waits for " + std::to_string(acks) + " of " +
                                std::to_string(followers) + " followers (acks)";
@@ -500,6 +520,7 @@ void LeaderFollower::settle(Parameters& parameters, const ServiceView& service, 
   }
   const auto given_acks = parameters.acks;
   derive(parameters, members, out);
+  settle_log_flush(parameters, out);
   refuse_what_failover_lacks(parameters, !service.upstreams.empty(), out);
   if (parameters.failover == Failover::external) {
     settle_lock(parameters, !service.upstreams.empty(), out);
@@ -594,6 +615,8 @@ Claims LeaderFollower::claims(const Parameters& parameters, const ServiceView& s
   claims.otherwise = consistent ? Claims::Else::consistency : Claims::Else::latency;
   if (consistent && undoes_reads)
     claims.caveat = "a read can see a write that a failover then rolls back (read_uncommitted)";
+  if (consistent && parameters.log_flush_interval)
+    claims.caveat = "a crash loses the latest acknowledged writes (log_flush_interval)";
   return claims;
 }
 

@@ -97,6 +97,7 @@ struct Parameters : replication::ServerLimits {
   std::optional<bool> keep_deadline;
   Durability durability = Durability::memory;
   LogSync log_sync = LogSync::parallel;
+  std::optional<Duration> log_flush_interval;
   std::int64_t catch_up_batch = 1000;
   std::int64_t snapshot_threshold = 100'000;
   StorageSettings storage;

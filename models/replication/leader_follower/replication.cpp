@@ -20,7 +20,11 @@ Index LeaderFollower::append(Entry entry) {
   disk().log.append(entry);
   const Index index = log().last();
   ship(index);
-  writer_->persist();
+  if (parameters_.log_flush_interval && entry.value != nil) {
+    writer_->buffer();
+  } else {
+    writer_->persist();
+  }
   trim_log();
   return index;
 }
@@ -178,7 +182,7 @@ void LeaderFollower::step_back(Follower& follower, const Followed& refusal) {
 /// Up to where this node and enough followers have the log. With a sync in the background, one more
 /// follower can stand in for this node's disk.
 Index LeaderFollower::committable() const {
-  const Index with_leader = std::min(writer_->persisted(), failover_->acknowledged());
+  const Index with_leader = std::min(writer_->accepted(), failover_->acknowledged());
   if (writer_->waits().applying || followers_.acks_timed_out()) return with_leader;
   const std::size_t acks = followers_.required_acks() + 1;
   const auto followers = std::ranges::count_if(followers_, &Follower::waited_for);

@@ -83,6 +83,11 @@ bool follows_a_change(const Run& run, const LostWrite& lost) {
 
 }  // namespace
 
+bool commits_asynchronously(const ServiceSettings& store) {
+  return store.model->parameters().find("log_flush_interval") != nullptr &&
+         store.parameter("log_flush_interval") != ParameterValue();
+}
+
 std::string why_it_forgets(const Scenario& scenario, OwnerId service) {
   const ServiceSettings& store = scenario.services[service];
   const bool in_memory = is_set_to(store, "durability", "memory");
@@ -98,7 +103,8 @@ std::string why_it_forgets(const Scenario& scenario, OwnerId service) {
       if (store.model->parameters().find("durability") != nullptr) why += " (durability)";
     }
   }
-  return why;
+  return commits_asynchronously(store) ? "they were not flushed to disk yet (log_flush_interval)"
+                                       : why;
 }
 
 bool has_wrong_clock(const Scenario& scenario, OwnerId service) {

@@ -14,4 +14,7 @@ bool has_wrong_clock(const Scenario& scenario, OwnerId service);
 /// Fills in `losses` and `split_brain`.
 void explain_losses(const Run& run, Diagnosis& diagnosis);
 
+/// Whether the store acknowledges writes from a log buffer, which any crash loses.
+bool commits_asynchronously(const ServiceSettings& store);
+
 }  // namespace faultline

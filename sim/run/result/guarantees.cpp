@@ -14,6 +14,7 @@ Json risks_of(const ServiceSettings& store) {
   if (is_set_to(store, "durability", "memory"))
     risks["lost_writes"] =
         "data is only in memory, so it is gone if its replicas crash together (durability)";
+  if (commits_asynchronously(store)) risks["lost_writes"] = store.lost_because;
   if (store.nodes_each() == 1) return risks;
   if (!store.stale_because.empty()) risks["stale_reads"] = store.stale_because;
   if (!store.stale_because.empty() && !store.reads_own_writes)
@@ -72,8 +73,8 @@ bool changes_settings(const Scenario& scenario, OwnerId store) {
 void add_waits(Json& json, const ServiceSettings& store) {
   if (store.writes_wait_for.empty()) return;
   if (!store.reads_wait_for.empty()) json["waits_for"]["get"] = store.reads_wait_for;
-  json["waits_for"]["put"] =
-      store.writes_wait_for + (is_set_to(store, "durability", "fsync") ? " and an fsync" : "");
+  const bool syncs = is_set_to(store, "durability", "fsync") && !commits_asynchronously(store);
+  json["waits_for"]["put"] = store.writes_wait_for + (syncs ? " and an fsync" : "");
 }
 
 void add_guarantees(Json& json, const Scenario& scenario, OwnerId service, const Claims& claims) {

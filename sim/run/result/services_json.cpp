@@ -12,6 +12,7 @@
 
 #include "sim/check/consistency/convergence.hpp"
 #include "sim/model/key_layout.hpp"
+#include "sim/run/diagnosis/loss_cause.hpp"
 #include "sim/run/diagnosis/reasons.hpp"
 #include "sim/run/metrics/leader_changes.hpp"
 #include "sim/run/result/cause_wording.hpp"
@@ -211,7 +212,9 @@ class ServiceAnalyst {
   Json slow_fsync(std::size_t index) const {
     constexpr double min_seconds = 0.002;
     const ServiceSettings& service = scenario_.services[index];
-    if (!is_set_to(service, "durability", "fsync") || service.hosts.empty()) return nullptr;
+    if (!is_set_to(service, "durability", "fsync") || commits_asynchronously(service) ||
+        service.hosts.empty())
+      return nullptr;
     double mean = std::numeric_limits<double>::infinity();
     for (const HostId host : service.hosts) {
       mean = std::min(mean, scenario_.topology.hosts[index_of(host)].settings.disk.fsync.mean());

@@ -79,7 +79,7 @@ class Settings(ProgramCase):
         self.assertIn(" w=1", said(f"run mongodb --set w=1 {LIGHT}"))
 
     def test_no_equivalent_or_two_is_one_message(self) -> None:
-        for word, text in {"postgres:synchronous_commit=on": "two meanings",
+        for word, text in {"postgres:synchronous_commit=remote_write": "no equivalent",
                            "mongodb:w=0": "no equivalent", "riak:pw=2": "sloppy",
                            "mongodb:readConcern=snapshot": "local, majority, linearizable",
                            "postgres:partitioner=hash": "--shards",
