@@ -37,6 +37,7 @@ struct Durable final : DurableState, LogsWrites {
     DurableCell<bool> member;              ///< false on an empty disk
     bool has_first_rows = false;           ///< what was there before the run; in no log
     ReplicationSource source;
+    Index majority_commit = 0;  ///< With majority reads, a majority has the log up to here.
     Log log;
     Table table;
     DurableMap<Key, Orphan> orphans;  ///< values yet to be handed to the leader that stays

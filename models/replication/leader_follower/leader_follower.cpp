@@ -161,6 +161,8 @@ Task<Response> LeaderFollower::serve(Request request) {
       return parameters_.forward ? read_at_leader(request) : prefer(*leadership_.leader());
     }
     const bool forwards = leading() && passes_on(request);
+    if (!forwards && parameters_.has_linearizable_reads())
+      return leading() ? lead(request) : unavailable();
     return forwards ? ask_follower(request)
                     : executor_.run(*this, &LeaderFollower::read_here, request);
   }
@@ -287,7 +289,8 @@ Task<Response> LeaderFollower::process(Request request) {
 
   // A leader that was deposed does not know it. Before it says anything on its own authority, it
   // has to make sure; a write that waits for a majority makes sure by that.
-  const bool alone = request.reads() || *parameters_.replication == Replication::asynchronous;
+  const bool alone = request.reads() || (*parameters_.replication == Replication::asynchronous &&
+                                         !parameters_.has_linearizable_reads());
   if (alone && parameters_.fenced() && !may_answer_at_once() &&
       !co_await sure_to_lead(timeout_for(request))) {
     co_return refuse(request, Error::unavailable);
@@ -472,7 +475,9 @@ Response LeaderFollower::read_table(const Request& request) const {
     return found(replay_.attribute_index().find(request),
                  [this](Key key) { return disk().table.find(key)->size; });
   }
-  const Stored* stored = disk().table.find(request.key);
+  const Stored* stored = parameters_.has_majority_reads()
+                             ? disk().table.find_as_of(request.key, disk().majority_commit)
+                             : disk().table.find(request.key);
   Response response = stored != nullptr ? found(stored->value, stored->size) : succeeded();
   if (request.kind == OperationKind::scan) {
     for (Key key = request.key + 1; key < request.key + request.keys_to_scan(); ++key) {

@@ -305,6 +305,8 @@ class LeaderFollower : public LedNode<LeaderFollower>,
   bool lacks_bundle(Follower& follower);  // bundles.cpp
   void advance_commit() final;
   Index committable() const;
+  void advance_majority_commit(Index committed);
+  void announce_commit(Index index);
   Reign reign_for(const Follower& follower) const;
   void broadcast_heartbeat() final;
   void stream(Follower& follower);

@@ -36,6 +36,8 @@ constexpr ObstacleKind slow_recovery{
     ObstacleKind::Stage::catch_up};
 constexpr ObstacleKind no_follower{
     "no_follower", "reads go only to followers of {service}, and none was in reach"};
+constexpr ObstacleKind linearizable_at_follower{
+    "rejected_read", "secondaries of {service} reject reads with read concern linearizable"};
 constexpr ObstacleKind behind_session{
     "replica_behind", "reads waited for the replica {node} to catch up with their session"};
 
@@ -49,6 +51,10 @@ Obstacle LeaderFollower::obstacle(const Inquiry& inquiry) const {
     return failover_->reword(group.obstacle(inquiry));
   }
   if (failover_->refusal()) return failover_->refusal();
+  if (parameters_.has_linearizable_reads()) {
+    if (leading() && !passes_on(request)) return group.obstacle(inquiry);
+    return {&linearizable_at_follower, "read_from", "\"leader\""};
+  }
   const auto is_follower = [&](EndpointId each) {
     return group_.member(each).has_data && inquiry.reaches(self(), each) &&
            !group.member(*inquiry.world.endpoint(each).node()).leading();

@@ -455,7 +455,7 @@ bool check_members(const Parameters& parameters, const Members& members, Settlem
 }
 
 void explain_anomalies(const Parameters& parameters, std::int64_t followers, Settlement& out) {
-  if (parameters.read_from != ReadFrom::leader) {
+  if (parameters.read_from != ReadFrom::leader && !parameters.has_linearizable_reads()) {
     out.stale_because = "followers answer reads without asking the leader (read_from)";
     if (parameters.lag) out.lag_because = "receive writes late (lag)";
     if (parameters.apply_delay) out.lag_because = "apply writes late (apply_delay)";
@@ -569,6 +569,10 @@ void LeaderFollower::settle(Parameters& parameters, const ServiceView& service, 
             "session guarantees cannot hold when each side of a partition has its own log (use "
             "ignore)");
   }
+  if (parameters.has_majority_reads() &&
+      *parameters.acks < static_cast<std::int64_t>(members.majority_acks()))
+    out.stale_because =
+        "reads show only what a majority has, and writes do not wait for one (acks)";
   explain_anomalies(parameters, followers, out);
   out.reads_wait_for = parameters.read_from == ReadFrom::leader ? "the leader (read_from)"
                                                                 : "one replica (read_from)";

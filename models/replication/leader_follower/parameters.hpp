@@ -128,6 +128,15 @@ struct Parameters : replication::ServerLimits {
   bool keeps_sessions() const {
     return sessions == Sessions::wait || sessions == Sessions::forward;
   }
+  /// MongoDB's read concern linearizable, which only the leader serves.
+  bool has_linearizable_reads() const {
+    return pull_replication && !read_uncommitted && lease == Duration::zero();
+  }
+  /// MongoDB's read concern majority: a node answers as of the last entry that a majority has.
+  bool has_majority_reads() const {
+    return pull_replication && !read_uncommitted && !has_linearizable_reads() &&
+           !keeps_sessions() && failover == Failover::election && !available();
+  }
   bool restarts_empty() const { return durability == Durability::memory; }
 };
 

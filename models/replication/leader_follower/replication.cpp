@@ -102,7 +102,7 @@ Reign LeaderFollower::reign_for(const Follower& follower) const {
   Reign reign;
   reign.term = term();
   reign.previous = {log().term_at(follower.next - 1), follower.next - 1};
-  reign.commit = commit_;
+  reign.commit = parameters_.has_majority_reads() ? disk().majority_commit : commit_;
   reign.last = log().last();
   reign.sent = now();
   if (parameters_.available()) reign.standing = standing();
@@ -199,14 +199,26 @@ void LeaderFollower::advance_commit() {
     applications_.reached(writer_->applicable());
   }
   const Index reached = committable();
+  if (parameters_.has_majority_reads()) advance_majority_commit(reached);
   if (reached <= commit_ || reached < leadership_.reign_start()) return;
   commit_ = reached;
   replay_.apply_until(commit_);
   commits_.reached(commit_);
   session_reads_.reached(committed_end());
-  if (!parameters_.keeps_sessions()) return;  // only then do followers wait for it
+  if (parameters_.keeps_sessions()) announce_commit(commit_);  // only then do followers wait for it
+}
+
+void LeaderFollower::advance_majority_commit(Index committed) {
+  const Index reached =
+      std::min(committed, followers_.acknowledged_by(group_.members().majority_acks()));
+  if (reached <= disk().majority_commit || reached < leadership_.reign_start()) return;
+  disk().majority_commit = reached;
+  if (*parameters_.read_from != ReadFrom::leader) announce_commit(reached);
+}
+
+void LeaderFollower::announce_commit(Index index) {
   for (const Follower& each : followers_) {
-    if (each.has_data) tell(each.node, Commit{term(), commit_});
+    if (each.has_data) tell(each.node, Commit{term(), index});
   }
 }
 
@@ -371,6 +383,7 @@ void LeaderFollower::advance(Index commit, Index verified) {
 
 void LeaderFollower::replayed(Index committed) {
   commit_ = std::max(commit_, committed);
+  disk().majority_commit = std::max(disk().majority_commit, committed);
   session_reads_.reached(committed_end());
   if (!recovery_.catching_up()) recovery_.note_caught_up(link_.verified);
 }
@@ -401,6 +414,7 @@ void LeaderFollower::truncate(Index kept) {
   writer_->truncate(kept);
   link_.verified = std::min(link_.verified, kept);
   commit_ = std::min(commit_, kept);
+  disk().majority_commit = std::min(disk().majority_commit, kept);
   replay_.truncate(kept);
 }
 

@@ -4,6 +4,15 @@
 
 namespace faultline::leader_follower {
 
+const Stored* Table::find_as_of(Key key, Index index) const {
+  const Stored* stored = find(key);
+  while (stored != nullptr && stored->index > index && undo_.has(stored->index)) {
+    const Stored& before = undo_.at(stored->index).before;
+    stored = before.value != nil ? &before : nullptr;
+  }
+  return stored;
+}
+
 std::optional<Change> Table::apply(const Entry& entry) {
   const Index index = applied() + 1;
   Undo undo;

@@ -49,6 +49,8 @@ class Table {
   Index applied() const { return undo_.last(); }
   /// Null if the key was never written.
   const Stored* find(Key key) const { return stored_.find(key); }
+  /// The same before the entries beyond `index`, as far as they can be taken back.
+  const Stored* find_as_of(Key key, Index index) const;
   std::vector<Key> keys() const { return stored_.keys(); }
 
   /// Plays the entry at index applied() + 1. What it changed, if anything.
