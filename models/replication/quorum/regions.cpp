@@ -54,6 +54,31 @@ void choose_replicas(Parameters& parameters, const ServiceView& service, Settlem
   out.notes.push_back(fmt::format("replicas: {} by default", parameters.replicas->number));
 }
 
+/// Turns {"per_region": n} into a count for each region. As in Cassandra, a region with fewer nodes
+/// has a replica on each.
+void expand_per_region(NodeCount& replicas, const ServiceView& service, Settlement& out) {
+  if (replicas.by_region.size() != 1 || !replicas.by_region.contains("per_region")) return;
+  const std::int64_t wanted = replicas.number;
+  CountsByRegion counts;
+  for (const std::uint32_t region : regions_of_nodes(service))
+    ++counts[name_of_region(service, region)];
+  const auto limit =
+      static_cast<std::int64_t>(std::max<std::size_t>(1, Targets::most / counts.size()));
+  replicas.number = 0;
+  for (auto& [name, count] : counts) {
+    count = std::min<std::int64_t>(
+        {count, wanted, limit, static_cast<std::int64_t>(Targets::most) - replicas.number});
+    replicas.number += count;
+  }
+  if (replicas.number < wanted * std::ssize(counts)) {
+    out.notes.push_back(
+        fmt::format("{} replicas in each region do not fit, so there are {} in all (one to a node, "
+                    "and at most {})",
+                    wanted, replicas.number, Targets::most));
+  }
+  replicas.by_region = counts;
+}
+
 /// By the number of the region. Empty if `replicas` does not fit the deployment.
 std::vector<std::uint32_t> replicas_by_region(const CountsByRegion& replicas,
                                               const ServiceView& service, Settlement& out) {
@@ -95,6 +120,7 @@ Placement with_virtual_nodes(const Parameters& parameters, const ServiceView& se
 
 void settle_replicas(Parameters& parameters, const ServiceView& service, Settlement& out) {
   if (!parameters.replicas) choose_replicas(parameters, service, out);
+  expand_per_region(*parameters.replicas, service, out);
   const std::size_t nodes = first_members(service);
   std::vector<std::uint32_t> by_region;
   if (!parameters.replicas->by_region.empty()) {

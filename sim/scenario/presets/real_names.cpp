@@ -1,5 +1,6 @@
 #include "sim/scenario/presets/real_names.hpp"
 
+#include <algorithm>
 #include <sstream>
 
 #include <fmt/format.h>
@@ -111,6 +112,15 @@ Json translate_setting(const std::string& name, const Json& entry, const Json& v
   return settings;
 }
 
+bool replicates_per_region(const Json& scenario, const Json& service) {
+  const Preset* const preset = preset_of_service(service);
+  const Json::json_pointer regions("/topology/regions");
+  return preset != nullptr && scenario.contains(regions) && scenario.at(regions).size() > 1 &&
+         std::ranges::any_of(preset->defaults, [](const PresetDefault& each) {
+           return each.value.contains("per_region");
+         });
+}
+
 Json assignments_for(const Json& scenario, const std::string& pointer, const Json& value) {
   const auto steps = steps_of(pointer).value_or(std::vector<std::string>());
   if (steps.size() != 3 || steps[0] != "services" || !scenario.contains("services") ||
@@ -119,7 +129,10 @@ Json assignments_for(const Json& scenario, const std::string& pointer, const Jso
   const Json names = real_names_of(scenario["services"][steps[1]]);
   const auto entry = find_spelled(names, steps[2]);
   if (entry == names.end()) return {{pointer, value}};
-  const Json settings = translate_setting(entry.key(), *entry, value);
+  Json settings = translate_setting(entry.key(), *entry, value);
+  if (settings.contains("replicas") && value.is_number() &&
+      replicates_per_region(scenario, scenario["services"][steps[1]]))
+    settings["replicas"] = {{"per_region", value}};
   Json assignments;
   for (const auto& [key, each] : settings.items())
     assignments[pointer_to(pointer_to("/services", steps[1]), key)] = each;

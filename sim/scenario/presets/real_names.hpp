@@ -29,6 +29,9 @@ bool lists_value(const Json& entry, const std::string& value);
 /// BadValue if it has no equivalent, or several.
 Json translate_setting(const std::string& name, const Json& entry, const Json& value);
 
+/// Whether a replication factor counts in each of several regions, as the preset's default does.
+bool replicates_per_region(const Json& scenario, const Json& service);
+
 /// Values by JSON pointer: `value` at `pointer`, unless that ends in a real setting of a service.
 /// Throws BadValue.
 Json assignments_for(const Json& scenario, const std::string& pointer, const Json& value);

@@ -277,14 +277,16 @@ ParameterValue joined(const Json& items) {
   return without_control(text);
 }
 
-/// Reads {"us-east-1": 3, ...}. Reports each bad entry at its own place, and then gives nothing.
+/// Reads {"us-east-1": 3, ...} or {"per_region": 3}. Reports each bad entry at its own place, and
+/// then gives nothing.
 std::optional<CountsByRegion> counts_by_region(Reading& reading, const ParameterInfo& info,
                                                const Located& at) {
   CountsByRegion counts;
   const auto largest = static_cast<std::size_t>(info.maximum.value_or(1e9));
   for (const auto& [name, value] : at.value->items()) {
     const Located entry{&value, pointer_to(at.pointer, name)};
-    const bool exists = reading.region(name, entry.pointer).has_value();
+    const bool exists = (name == "per_region" && at.value->size() == 1) ||
+                        reading.region(name, entry.pointer).has_value();
     const auto number = reading.whole_number(entry, 0, largest);
     if (exists && number) counts[name] = static_cast<std::int64_t>(*number);
   }

@@ -239,6 +239,7 @@ std::string pointer_of(const Json& scenario, const std::string& name) {
     const Model* const model = model_in(scenario, service);
     if (model == nullptr) continue;
     Keys keys = service_keys(*model, service);
+    if (replicates_per_region(scenario, service)) keys["RF"] = "replication_factor";
     // The wiring of a chain turns it into steps.
     if (is_chain && service.contains("endpoints")) keys.emplace("work", "work");
     search(owner + ".", pointer_to("/services", owner), keys);

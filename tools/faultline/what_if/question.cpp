@@ -300,8 +300,13 @@ void Question::set_value(const Given& setting) {
   options_[pointer] = setting.option;
   const std::string nodes = "/services/db/nodes";
   if (!is_store_ || pointer != "/services/db/replicas" || options_.contains(nodes)) return;
-  if (list_position(setting.value) > document_.root().value(Json::json_pointer(nodes), 3U))
-    document_.set(nodes, setting.value);
+  const Json per_region = member_at(document_.root(), {"services", "db", "replicas", "per_region"});
+  const std::size_t replicas =
+      list_position(setting.value)
+          .value_or(list_position(per_region.dump()).value_or(0) *
+                    member_at(document_.root(), {"topology", "regions"}).size());
+  if (replicas > document_.root().value(Json::json_pointer(nodes), 3U))
+    document_.set(nodes, std::to_string(replicas));
 }
 
 /// The reader numbers an entry without a label, but refuses the same label twice.
