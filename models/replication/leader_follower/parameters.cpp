@@ -273,9 +273,12 @@ void derive(Parameters& parameters, const Members& members, Settlement& out) {
   const std::string because = latency ? "else: latency" : "else: consistency";
   const auto needed = static_cast<std::int64_t>(members.majority_acks());
   if (!parameters.replication) {
-    parameters.replication = parameters.acks ? Replication::semi_synchronous
-                             : latency       ? Replication::asynchronous
-                                             : Replication::semi_synchronous;
+    const bool is_asynchronous = parameters.acks
+                                     ? parameters.of_preset && parameters.acks->keyword.empty() &&
+                                           parameters.acks->number == 0
+                                     : latency;
+    parameters.replication =
+        is_asynchronous ? Replication::asynchronous : Replication::semi_synchronous;
     out.notes.push_back("replication: " + std::string(name_of(*parameters.replication)));
     if (parameters.acks || !parameters.of_preset) {
       out.notes.back() += " follows from " + (parameters.acks ? "acks" : because);

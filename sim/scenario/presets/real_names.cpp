@@ -36,6 +36,10 @@ Json::const_iterator find_spelled(const Json& table, const std::string& word) {
 
 std::string first_spelling(const std::string& key) { return key.substr(0, key.find('|')); }
 
+bool is_spelled(const Json& spellings, const Json& value) {
+  return lists_value({{shown_value(spellings), true}}, shown_value(value));
+}
+
 }  // namespace
 
 std::optional<OtherStore> find_other_store(const std::string& name) {
@@ -99,17 +103,38 @@ Json translate_setting(const std::string& name, const Json& entry, const Json& v
   if (meaning->is_string())
     throw BadValue(fmt::format("{}={} {}", name, text, shown_value(*meaning)));
   Json settings = *meaning;
+  const Json& size_units = names_in("size_units");
   for (Json& each : settings) {
     const std::string pattern = shown_value(each);
     if (pattern == "*+1") {
       each = value.is_number() && value >= 0
                  ? json_or_text(fmt::format("{}", value.get<double>() + 1))
                  : value;
+    } else if (pattern == "*B" && size_units.contains(text.substr(unit))) {
+      each = text.substr(0, unit) + shown_value(size_units.at(text.substr(unit)));
     } else if (pattern.starts_with('*')) {
       each = pattern.size() > 1 && value.is_number() ? Json(text + pattern.substr(1)) : value;
     }
   }
   return settings;
+}
+
+std::string why_no_effect(const std::string& name, const Json& settings) {
+  for (const Json& rule : names_in("no_effect")) {
+    if (!is_spelled(rule.at("setting"), name) ||
+        (rule.contains("value") && !is_spelled(rule.at("value"), settings.at(name))))
+      continue;
+    bool lacks_switch = rule.contains("without");
+    for (const auto& [other, value] : settings.items()) {
+      if (lacks_switch && is_spelled(rule.at("without"), other)) lacks_switch = false;
+      if (rule.contains("with") && is_spelled(rule.at("with"), other) &&
+          is_spelled(rule.at("at"), value))
+        return fmt::format("with {}={}", other, shown_value(value));
+    }
+    if (lacks_switch)
+      return fmt::format("without {}=yes", first_spelling(shown_value(rule.at("without"))));
+  }
+  return "";
 }
 
 bool replicates_per_region(const Json& scenario, const Json& service) {
@@ -133,13 +158,14 @@ Json assignments_for(const Json& scenario, const std::string& pointer, const Jso
   if (settings.contains("replicas") && value.is_number() &&
       replicates_per_region(scenario, scenario["services"][steps[1]]))
     settings["replicas"] = {{"per_region", value}};
-  Json assignments;
+  Json assignments = Json::object();
   for (const auto& [key, each] : settings.items())
     assignments[pointer_to(pointer_to("/services", steps[1]), key)] = each;
   return assignments;
 }
 
 std::string written_settings(const Json& settings) {
+  if (settings.empty()) return "nothing, as it is the default";
   std::vector<std::string> keys;
   for (const auto& [key, value] : settings.items())
     keys.push_back(fmt::format("\"{}\": {}", key, value.dump()));

@@ -29,6 +29,10 @@ bool lists_value(const Json& entry, const std::string& value);
 /// BadValue if it has no equivalent, or several.
 Json translate_setting(const std::string& name, const Json& entry, const Json& value);
 
+/// Why the real system ignores the setting `name`, as in "with appendonly=no"; empty if it counts.
+/// `settings` has all that the user has given for the service, `name` included.
+std::string why_no_effect(const std::string& name, const Json& settings);
+
 /// Whether a replication factor counts in each of several regions, as the preset's default does.
 bool replicates_per_region(const Json& scenario, const Json& service);
 

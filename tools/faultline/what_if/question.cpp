@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstring>
 #include <filesystem>
+#include <set>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -19,6 +20,7 @@
 #include "sim/summary/look_up.hpp"
 
 #include "tools/faultline/commands/starters.hpp"
+#include "tools/faultline/terminal/console.hpp"
 #include "tools/faultline/what_if/faults.hpp"
 #include "tools/faultline/what_if/names.hpp"
 #include "tools/faultline/what_if/setup.hpp"
@@ -259,12 +261,37 @@ void Question::set_cluster(const Given& option) {
   set(pointer_of(root, option.name), json_or_text(option.value));
 }
 
+/// Reads a real setting together with the others of its service, in whatever order they came.
+bool Question::warn_if_no_effect(const std::string& pointer, const Given& setting) const {
+  const Json::json_pointer place(pointer);
+  const std::string service = place.parent_pointer().to_string() + "/";
+  Json settings = document_.root().at(place.parent_pointer());
+  for (const Given& each : given_) {
+    if (each.layer != Layer::setting) continue;
+    try {
+      const std::string other = pointer_of(document_.root(), each.name);
+      if (other.starts_with(service)) settings[other.substr(service.size())] = each.value;
+    } catch (const BadValue&) {
+      continue;  // An unknown name is reported when its turn comes.
+    }
+  }
+  settings[place.back()] = setting.value;
+  const std::string why = why_no_effect(place.back(), settings);
+  if (why.empty()) return false;
+  // A command opens a question several times.
+  static std::set<std::string> warned;
+  const std::string warning = fmt::format("{} has no effect {}.", setting.option, why);
+  if (warned.insert(warning).second) console().warn(warning);
+  return true;
+}
+
 /// False if the setting is one of faultline's own.
 bool Question::set_real_setting(const std::string& pointer, const Given& setting) {
   if (setting.value.find_first_of("{[") == 0 && pointer == setting.name) return false;
   const Json typed = json_or_text(setting.value);
   const Json assignments = assignments_for(document_.root(), pointer, typed);
   if (assignments == Json{{pointer, typed}}) return false;
+  if (warn_if_no_effect(pointer, setting)) return true;
   // A switch gives way to the setting that refines it, as appendonly does to appendfsync.
   const bool is_switch = is_one_of(in_lower_case(setting.value), {"true", "on", "yes"}) ||
                          (setting.name.ends_with("_enabled") && setting.value == "1");

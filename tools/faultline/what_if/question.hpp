@@ -126,6 +126,7 @@ class Question {
   void set(const std::string& pointer, const Json& value);
   void set_workloads(const Given& option);
   void set_cluster(const Given& option);
+  bool warn_if_no_effect(const std::string& pointer, const Given& setting) const;
   bool set_real_setting(const std::string& pointer, const Given& setting);
   void set_value(const Given& setting);
   void append(const std::string& list, Json entry);
