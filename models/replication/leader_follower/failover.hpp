@@ -47,6 +47,8 @@ class FailoverProtocol : public FailoverContext {
   virtual bool lease_holds() const { return false; }
   /// Whether it still led at `asked`, which may take messages.
   virtual Task<bool> confirm(Time asked);
+  /// More of its log has reached its own disk.
+  virtual void log_written() {}
   /// Up to where in the log writes have the acknowledgements that they wait for.
   virtual Index acknowledged() const;
   /// False until the followers have been pointed at it.

@@ -87,7 +87,9 @@ Obstacle LeaderFollower::as_candidate(const Inquiry& inquiry) const {
 
 Obstacle LeaderFollower::as_leader(const Inquiry& inquiry) const {
   if (failover_->refusal()) return failover_->refusal();
-  if (parameters_.fenced() && (parameters_.self_governed() || !failover_->lease_holds())) {
+  const bool needs_volume = parameters_.shared_storage == true && !inquiry.request.reads();
+  if (parameters_.fenced() &&
+      (parameters_.self_governed() || needs_volume || !failover_->lease_holds())) {
     if (const Obstacle lacking = without_quorum(inquiry)) return lacking;
   }
   if (const Obstacle stall = disk_stall(inquiry); stall && writer_->waits().server) return stall;

@@ -209,6 +209,9 @@ const ParameterTable<Parameters>& LeaderFollower::parameters() {
       duration("switchover_time", &Parameters::switchover_time,
                "failover: external: in a switchover, the time to shut the leader down and to "
                "promote its successor; none by default"),
+      boolean("shared_storage", &Parameters::shared_storage,
+              "failover: external: a commit waits for a volume in two of three zones, from which "
+              "any follower can take over without a loss; false by default (Aurora)"),
       number("clock_drift", &Parameters::clock_drift, Unit::fraction,
              "assumed maximum clock drift, in seconds per second; shortens the lease")
           .between(0, 0.5),
@@ -331,6 +334,7 @@ void refuse_what_failover_lacks(const Parameters& parameters, bool has_upstream,
   needs(parameters.switchover_time.has_value(), "switchover_time", Failover::external, "external");
   needs(parameters.maximum_lag_on_failover.has_value(), "maximum_lag_on_failover",
         Failover::external, "external");
+  needs(parameters.shared_storage == true, "shared_storage", Failover::external, "external");
   needs(parameters.min_acks.has_value(), "min_acks", Failover::external, "external");
   needs(parameters.failover_cooldown.has_value(), "failover_cooldown", Failover::sentinel,
         "sentinel");
@@ -363,6 +367,11 @@ void settle_lock(Parameters& parameters, bool has_store, Settlement& out) {
     out.problems.push_back(
         {"lease",
          "has no effect with a lock store (set ttl, loop_wait and retry_timeout instead)"});
+  }
+  if (parameters.shared_storage == true &&
+      (parameters.durability != Durability::fsync || !parameters.fenced())) {
+    out.problems.push_back({"shared_storage", R"(needs "durability": "fsync" and "on_partition": )"
+                                              R"("consistency" (set both, or remove it))"});
   }
   const bool has_own_timers = has_store || parameters.ttl || parameters.retry_timeout;
   if (!has_own_timers) settle_lease(parameters.lease, election_times(parameters), false, out);
@@ -483,7 +492,7 @@ void explain_anomalies(const Parameters& parameters, std::int64_t followers, Set
     out.lost_because = "a write is acknowledged before its log is flushed (log_flush_interval)";
     return;
   }
-  if (followers == 0) return;
+  if (followers == 0 || parameters.shared_storage == true) return;
   const std::string few_acks = "a write waits for " + std::to_string(acks) + " of " +
                                std::to_string(followers) + " followers (acks)";
   out.discarded_because = std::string("a promoted replica drops what it has not applied (") +
@@ -588,6 +597,8 @@ void LeaderFollower::settle(Parameters& parameters, const ServiceView& service, 
                                                        : "lag replaces ship_delay");
   const auto acks = static_cast<std::size_t>(parameters.acks.value_or(0).number);
   out.writes_wait_for = acks == 0 ? "the leader" : with_count(acks, "follower") + " (acks)";
+  if (acks == 0 && parameters.shared_storage == true)
+    out.writes_wait_for = "storage in 2 of 3 zones";
   if (parameters.failover == Failover::none) return;
   check_election_times(election_times(parameters), parameters.lease, out);
   const bool external = parameters.failover == Failover::external;
@@ -616,6 +627,7 @@ Claims LeaderFollower::claims(const Parameters& parameters, const ServiceView& s
   auto needed = static_cast<std::int64_t>(Members(parameters, service).majority_acks());
   // A coordinator promotes no node that may lack a write, if any follower had to acknowledge it.
   if (parameters.failover == Failover::external) needed = std::min<std::int64_t>(needed, 1);
+  if (parameters.shared_storage == true) needed = 0;
   const bool majority_has_it =
       parameters.failover == Failover::none || parameters.acks.value_or(0) >= needed;
   const bool consistent = majority_has_it && parameters.read_from == ReadFrom::leader;

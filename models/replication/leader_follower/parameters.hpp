@@ -91,6 +91,7 @@ struct Parameters : replication::ServerLimits {
   std::optional<Duration> retry_timeout;
   std::optional<bool> failsafe_mode;
   std::optional<Duration> switchover_time;
+  std::optional<bool> shared_storage;
   std::optional<Bytes> maximum_lag_on_failover;
   double clock_drift = 0.0002;
   Duration timeout = std::chrono::seconds(1);
@@ -105,6 +106,7 @@ struct Parameters : replication::ServerLimits {
 
   bool of_preset = false;  ///< whose user has not chosen `else`
   replication::PlaceNames places;
+  Distribution zone_latency = Distribution::constant(0);  ///< between zones, one way
   replication::InitialState initial;
 
   Flaw flaw = Flaw::none;

@@ -61,6 +61,7 @@ void LeaderFollower::ship_now(Index index) {
 
 void LeaderFollower::log_written() {
   if (leading()) {
+    failover_->log_written();
     while (!awaiting_sync_.empty() && writer_->may_ship(awaiting_sync_.front())) {
       ship(awaiting_sync_.front());
       awaiting_sync_.pop_front();

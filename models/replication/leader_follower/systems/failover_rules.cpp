@@ -7,6 +7,7 @@
 #include "models/replication/leader_follower/leader_follower.hpp"
 #include "models/replication/place_rules.hpp"
 #include "sim/scenario/presets/preset_wording.hpp"
+#include "sim/scenario/topology_draft.hpp"
 
 namespace faultline::leader_follower {
 namespace {
@@ -85,6 +86,8 @@ void FailoverRules::before_settle(const ScenarioDraft& draft, ServiceSettings& s
   auto& parameters = *static_cast<Parameters*>(service.parameters.get());
   parameters.of_preset = !service.preset.empty();
   parameters.places = replication::place_names(draft, service);
+  parameters.zone_latency =
+      dynamic_cast<const TopologyDraft&>(draft).topology().between_zones.latency;
   if (service.preset != "mongodb" || !parameters.witnesses || service.hosts.empty() ||
       parameters.replication || parameters.acks) {
     return;

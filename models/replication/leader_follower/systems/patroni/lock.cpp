@@ -32,6 +32,7 @@ constexpr EventKind elected_across_regions =
 
 Lock::Lock(const FailoverContext& context) : FailoverProtocol(context) {
   if (!context_.service().upstreams.empty()) store_.emplace(context_, store_timeout());
+  if (parameters_.shared_storage == true) volume_.emplace(context, lock_);
   if (parameters_.min_acks) connections.keep(nodes());
 }
 
@@ -96,9 +97,14 @@ bool Lock::lease_holds() const {
   return now() < renewed_ + usable;
 }
 
+void Lock::log_written() {
+  if (volume_) spawn(volume_->write(leadership.term(), writer.persisted()));
+}
+
 Index Lock::acknowledged() const {
   if (parameters_.fenced() && lease_has_ended()) return 0;  // others may be competing for the lock
-  return followers.acknowledged_by(acks_);
+  const Index replicated = followers.acknowledged_by(acks_);
+  return volume_ ? std::min(replicated, volume_->last()) : replicated;
 }
 
 void Lock::follower_leaves() {
@@ -237,6 +243,7 @@ bool Lock::has_every_write(const std::vector<EndpointId>& compared) const {
   const auto is_known = [&](EndpointId each) {
     return each == self() || std::ranges::count(compared, each) > 0;
   };
+  if (volume_) return volume_->can_recover();
   if (*parameters_.acks == 0 || heir_of_ == lock_.term || resumes_promotion()) return true;
   if (is_known(lock_.holder) && !has_lost_own_writes(self(), log())) return true;
   if (compared.size() + 1 == group.members().count(&Member::has_data)) return true;
@@ -246,6 +253,7 @@ bool Lock::has_every_write(const std::vector<EndpointId>& compared) const {
 
 /// `present`: the peers that are known to be up.
 void Lock::take_lock(const std::vector<EndpointId>& present) {
+  if (volume_) volume_->recover();
   const EventKind& election = election_event();
   const std::vector<EndpointId> standbys = choose_standbys(present, {});
   acks_ = std::min(standbys.size(), static_cast<std::size_t>(*parameters_.acks));

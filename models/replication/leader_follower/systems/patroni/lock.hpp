@@ -22,6 +22,7 @@
 #include "models/replication/leader_follower/leader_follower.hpp"
 #include "models/replication/leader_follower/systems/coordinator.hpp"
 #include "models/replication/leader_follower/systems/patroni/lock_store.hpp"
+#include "models/replication/leader_follower/systems/shared_volume.hpp"
 
 namespace faultline::leader_follower {
 
@@ -49,6 +50,7 @@ class Lock final : public FailoverProtocol {
   Vote on(EndpointId, const FailsafeCheck& check);
   const EventKind* reason_to_step_down() override;
   bool lease_holds() const override;
+  void log_written() override;
   Index acknowledged() const override;
   void follower_leaves() override;
   Task<bool> can_hand_over() override;
@@ -119,7 +121,8 @@ class Lock final : public FailoverProtocol {
   void record_standbys(Time asked);
 
   LeaderLock& lock_ = leader_lock(context_, group.first_leader(), *parameters_.ttl);
-  std::optional<LockStore> store_;  ///< none without an upstream
+  std::optional<LockStore> store_;      ///< none without an upstream
+  std::optional<SharedVolume> volume_;  ///< none without shared_storage
   std::uint64_t watch_ = 0;
   Term lagged_in_ = 0;
   std::optional<Term> heir_of_;  ///< the term whose leader has handed its whole log to this node
