@@ -43,6 +43,7 @@ TEST_CASE("etcd: each kill of the leader costs one election") { check_answer("et
 TEST_CASE("haproxy: six servers survive the loss of one") { check_answer("haproxy"); }
 TEST_CASE("kafka: a dead broker's partitions wait for its session") { check_answer("kafka"); }
 TEST_CASE("kubernetes-hpa: saturated pods grow by steps") { check_answer("kubernetes-hpa"); }
+TEST_CASE("mariadb: one apply thread falls behind") { check_answer("mariadb"); }
 TEST_CASE("mongodb: secondaries lag behind majority writes") { check_answer("mongodb"); }
 TEST_CASE("mysql: outage and lost writes of a failover") { check_answer("mysql"); }
 TEST_CASE("nginx: a dead host gets requests for 60 s") { check_answer("nginx"); }
