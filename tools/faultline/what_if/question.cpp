@@ -24,6 +24,7 @@
 #include "tools/faultline/what_if/faults.hpp"
 #include "tools/faultline/what_if/names.hpp"
 #include "tools/faultline/what_if/setup.hpp"
+#include "tools/faultline/what_if/table_partitions.hpp"
 #include "tools/faultline/what_if/workloads.hpp"
 
 namespace faultline::what_if {
@@ -440,6 +441,11 @@ void Question::finish(double timer, const std::optional<std::uint64_t>& seed) {
     return;
   if (is_store_ || !chain_.empty()) spread_replica_reads();
   if (!is_resumed_ && !names_file(word_)) spread_over_zones(document_, read());
+  const auto stops_nodes = [](const Given& each) {
+    return is_one_of(each.name, {"crash", "partition", "pause"});
+  };
+  if (!is_resumed_ && !names_file(word_) && std::ranges::any_of(given_, stops_nodes))
+    shard_partitions(document_, read());
   const Scenario calm = read();
   const std::vector<std::string> setup = setup_of(calm, false, !chain_.empty());
   assumptions_.insert(assumptions_.begin(), setup.begin(), setup.end());

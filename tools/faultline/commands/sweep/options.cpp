@@ -78,10 +78,14 @@ void write_out_points(SweepPlan& plan, const SweepOptions& options, bool quiet) 
   // A setting of a chain may displace a default of its part.
   const bool is_chain =
       !what_if::names_file(options.scenario) && !what_if::chain_of(options.scenario).empty();
+  // The shards of a table follow from its partitions and its nodes.
+  const bool is_table =
+      !what_if::names_file(options.scenario) &&
+      plan.json().contains(Json::json_pointer("/scenario/services/db/partitions"));
   std::map<std::uint64_t, what_if::Question> questions;
   double timer = 0;
   for (std::uint64_t point = 1; point <= plan.points(); ++point) {
-    if (!is_chain && attempt(point, [&] { plan.scenario(point); })) continue;
+    if (!is_chain && !is_table && attempt(point, [&] { plan.scenario(point); })) continue;
     attempt(point, [&] {
       what_if::Question question(options.scenario, overrides_at(point, plan, options));
       timer = std::max(timer, question.timer());
