@@ -1,5 +1,6 @@
 // What a run has lost: writes rolled back, writes discarded in a conflict, and lost updates.
 #include "sim/findings/topics.hpp"
+#include "sim/summary/loss_window.hpp"
 
 namespace faultline::findings {
 namespace {
@@ -103,7 +104,9 @@ struct NoLostWrites {
   Measured unacknowledged_applied = 0;
   std::string at_risk{}, risk{};  ///< a service that can lose some, and why
   bool kept_siblings = false;
-  FAULTLINE_FINDING("no_lost_writes", trials, unacknowledged_applied, at_risk, risk, kept_siblings)
+  summary::LossWindow window{};
+  FAULTLINE_FINDING("no_lost_writes", trials, unacknowledged_applied, at_risk, risk, kept_siblings,
+                    window)
 
   Finding text() const {
     Finding found{"No acknowledged write was lost.", Tone::good, "consistency"};
@@ -116,6 +119,12 @@ struct NoLostWrites {
     found.harm = fmt::format("No acknowledged write was lost in {}, but {} can lose some.",
                              trials > 1 ? "these trials" : "this run", at_risk);
     found.cause = wording::sentence(risk);
+    if (window.writes > 0)
+      found.cause +=
+          fmt::format(" At risk: {}/s x {} of lag = {} writes.",
+                      wording::rounded(window.write_rate, 2), wording::duration(window.lag),
+                      window.writes < 10 ? fmt::format("{:.2g}", window.writes)
+                                         : wording::rounded(window.writes, 2));
     found.tone = Tone::plain;
     return found;
   }
@@ -236,6 +245,7 @@ std::optional<Finding> finding_of_losses(const Summary& run) {
     if (!none.risk.empty() || each.risk("lost_writes").empty()) continue;
     none.at_risk = each.name;
     none.risk = each.risk("lost_writes");
+    none.window = loss_window(run, each);
   }
   return finding(none);
 }

@@ -8,6 +8,7 @@
 #include "sim/findings/comparison.hpp"
 #include "sim/findings/page_parts.hpp"
 #include "sim/findings/topics.hpp"
+#include "sim/summary/loss_window.hpp"
 
 namespace faultline::findings {
 namespace {
@@ -18,7 +19,9 @@ std::string recovery_objectives(const Summary& run) {
   if (std::isnan(time)) return "";
   double stranded = 0;
   double span = 0;
+  double lag = 0;
   for (const Service& each : run.services) {
+    lag = std::fmax(lag, loss_window(run, each).lag);
     stranded += each.stranded_writes.value_or(0);
     span = std::fmax(span, each.all().numbers("lost_writes_span"));
   }
@@ -29,6 +32,9 @@ std::string recovery_objectives(const Summary& run) {
   if (run.total("lost_records") > 0) lost.emplace_back("acknowledged records");
   if (stranded > 0)
     lost.push_back(wording::counted(stranded, "write") + " unless the nodes return");
+  if (lost.empty() && lag > 0)
+    lost.push_back("none in this run, but about the last " + wording::duration(lag) +
+                   " of writes were at risk");
   return fmt::format("Recovery time (RTO): {}. Data lost (RPO): {}.",
                      std::isinf(time)
                          ? "no full recovery while " + run.site_loss()->first_target() + " was down"

@@ -9,6 +9,13 @@
 namespace faultline {
 namespace {
 
+/// Whether neither `acks` nor `write_quorum` makes a write wait for a second node.
+bool acknowledges_alone(const Json& settings) {
+  const Json quorum = settings.value("write_quorum", Json(1));
+  return settings.value("acks", Json(0)) == 0 &&
+         (quorum == 1 || quorum == "ONE" || quorum == "LOCAL_ONE" || quorum == "ANY");
+}
+
 Json risks_of(const ServiceSettings& store) {
   Json risks = Json::object();
   if (is_set_to(store, "durability", "memory"))
@@ -80,6 +87,10 @@ void add_waits(Json& json, const ServiceSettings& store) {
 void add_guarantees(Json& json, const Scenario& scenario, OwnerId service, const Claims& claims) {
   const ServiceSettings& store = scenario.services[service];
   json["risks"] = risks_of(store);
+  const Json& written = scenario.as_run["services"];
+  if (store.nodes_each() > 1 && !store.lost_because.empty() && written.contains(store.name) &&
+      acknowledges_alone(written[store.name]))
+    json["risks"]["unreplicated_writes"] = store.lost_because;
   if (store.keeps_siblings) json["keeps_siblings"] = true;
   if (store.model->data_kind(store.parameters.get()) != DataKind::registers) return;
   if (const std::string why = why_not_guaranteed(scenario, service, claims); !why.empty()) {

@@ -1,6 +1,7 @@
 #include "tools/faultline/commands/page_facts.hpp"
 
 #include "sim/findings/clauses.hpp"
+#include "sim/summary/loss_window.hpp"
 
 namespace faultline {
 namespace {
@@ -27,7 +28,9 @@ struct PageFacts {
   summary::Keyed<std::string> checks;
   summary::Keyed<Class> pacelc;
   summary::Harms harms;
-  FAULTLINE_FIELDS(load_phase, billed_phase, cap_class, workloads, checks, pacelc, harms)
+  summary::Keyed<summary::LossWindow> loss_windows;
+  FAULTLINE_FIELDS(load_phase, billed_phase, cap_class, workloads, checks, pacelc, harms,
+                   loss_windows)
 };
 
 }  // namespace
@@ -50,6 +53,10 @@ Json facts_json(const summary::Summary& run) {
       if (phase.regions.size() > 1 || phase.sides.size() > 1)
         least_served = phase.least_served().served();
     }
+  }
+  for (const summary::Service& each : run.services) {
+    if (const auto window = loss_window(run, each); window.lag.known())
+      facts.loss_windows[each.name] = window;
   }
   for (const summary::Check& each : run.checks)
     facts.checks[each.name] = findings::outcome_of(each);
