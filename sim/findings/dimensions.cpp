@@ -42,6 +42,15 @@ class DimensionList {
            !any_run([&](const Summary& run) { return run.risk("stale_reads") != risk; });
   }
 
+  /// Whether a fault takes nodes away, and all runs have replicas that may lack a write.
+  bool share_loss_risk() const {
+    return loses_nodes(first_) && !any_run([](const Summary& run) {
+             const Service& store = run.services[run.measured.front().name];
+             return run.services.size() > 1 || !(store.size > 1) ||
+                    store.risk("lost_writes").empty();
+           });
+  }
+
   /// A cache serves an old value for a moment after a write, which decides no comparison.
   bool only_trickle_from_caches() const {
     return any_run(has_cache) && !any_run(std::not_fn(is_trickle));
@@ -242,6 +251,10 @@ class DimensionList {
       };
     }
     add_risk("lost_writes", "losses", "can lose acknowledged writes", "keeps acknowledged writes");
+    if (share_loss_risk() &&
+        !any_run([](const Summary& run) { return run.total("lost_writes") > 0; }))
+      add_risk("unreplicated_writes", "losses", "can lose writes with one node",
+               "replicates a write before it answers");
     add_risk("stale_reads", "staleness", "can serve stale reads", "");
   }
 
@@ -263,6 +276,7 @@ class DimensionList {
     add("checks", title, topic, {at_risk}, {safe, "", title}).format = [](double value) {
       return value > 0 ? "yes" : "no";
     };
+    all_.back().always_shown = risk == "lost_writes" && share_loss_risk();
   }
 
   void add_capacity() {
