@@ -41,10 +41,10 @@ class HarmMeter {
     }
   }
 
-  void measure(const Workload& workload, const Requests& phase) {
+  void measure(const Summary& run, const Workload& workload, const Requests& phase) {
     if (kind_.name == "outage.longest") {
       if (phase.outage.longest.known())
-        add(workload, harm_name(kind_.name), workload.longest_outage().length);
+        add(workload, harm_name(kind_.name), run.longest_outage(workload).length);
       return;
     }
     if (kind_.by_kind.empty() || phase.kinds.size() < 2)
@@ -113,7 +113,7 @@ Harms measure_harms(const Summary& run, const std::string& latency_phase) {
         meter.add("writes that never reached the store", run.writes_never_stored());
     } else {
       for (const Workload& each : run.workloads)
-        meter.measure(each, each.phases[kind.kind == "latency" ? latency_phase : "all"]);
+        meter.measure(run, each, each.phases[kind.kind == "latency" ? latency_phase : "all"]);
     }
   }
   return all;
