@@ -30,9 +30,8 @@ std::vector<summary::Cause> distinct_causes(const Episode& episode) {
 }
 
 summary::Cause largest_cause(const Episode& episode) {
-  return std::ranges::max(distinct_causes(episode), {}, [](const summary::Cause& each) {
-    return each.length.value_or(each.share);
-  });
+  return std::ranges::max(distinct_causes(episode), {},
+                          [](const summary::Cause& each) { return each.share.value; });
 }
 
 }  // namespace
@@ -93,8 +92,10 @@ std::string reasons_text(const Episode& episode) {
 std::string main_cause_text(const Episode& episode, const std::string& ending) {
   const summary::Cause main = largest_cause(episode);
   if (main.share >= nearly_all) return "Cause: " + with_setting(main) + ending + ".";
-  const std::string size =
-      main.length > 0 ? wording::duration(main.length) : wording::whole_percent(main.share);
+  const auto is_longer = [&](const summary::Cause& each) { return each.length > main.length; };
+  const std::string size = main.length > 0 && std::ranges::none_of(episode.reasons, is_longer)
+                               ? wording::duration(main.length)
+                               : wording::whole_percent(main.share);
   if (main.reason == "unknown") return "The cause of " + size + " of the failures was not found.";
   return fmt::format("Largest cause ({}): {}.", size, with_setting(main));
 }
