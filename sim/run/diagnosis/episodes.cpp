@@ -191,7 +191,9 @@ std::vector<Episode> EpisodeFinder::episodes() const {
     const auto absorbs = [&](const Episode& errors) { return precedes(*episode, errors); };
     if (!episode || std::ranges::any_of(episodes, absorbs)) continue;
     const auto has_its_outage = [&](const Episode& other) {
-      return other.symptom.outage == episode->symptom.outage;
+      return other.symptom.outage == episode->symptom.outage ||
+             (other.symptom.kind == Symptom::Kind::errors &&
+              other.symptom.full_outage == episode->symptom.outage);
     };
     if (episode->symptom.kind == Symptom::Kind::latency &&
         std::ranges::any_of(episodes, has_its_outage)) {
@@ -211,7 +213,9 @@ std::optional<Episode> EpisodeFinder::episode_of(std::vector<Harm> harms) const 
   std::uint64_t minor = 0;
   const auto is_minor = [&](const Harm& harm) { return 20 * affected(harm) < affected(worst); };
   for (const Harm& harm : harms) (is_minor(harm) ? minor : all) += affected(harm);
-  if (minor < all / 2) std::erase_if(harms, is_minor);
+  // The failures that an episode leaves out get no cause.
+  const bool is_failure = worst.kind == Symptom::Kind::errors && !worst.trigger.faults.empty();
+  if (minor < all / (is_failure ? 25 : 2)) std::erase_if(harms, is_minor);
 
   Episode episode{
       static_cast<OwnerId>(run_.services().size() + workload_), {}, false, {worst.kind}};
