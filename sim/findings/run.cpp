@@ -20,7 +20,8 @@ class RunFindings {
     // What the start of the system did comes after all else that went wrong.
     const bool harmed = !episodes_.empty() && episodes_[0]->trigger.kind != "start";
     const Episode& worst = harmed ? *episodes_[0] : summary::nothing<Episode>();
-    const bool is_outage = worst.symptom.outage > 1;
+    const bool is_outage = worst.symptom.outage > 1 ||
+                           (worst.is(SymptomKind::latency) && worst.symptom.full_outage > 1);
     const double failures =
         is_outage || worst.is(SymptomKind::errors) ? worst.symptom.affected.value_or(0) : 0;
     const auto served = finding_of_availability(run_, episodes_);
@@ -28,7 +29,10 @@ class RunFindings {
     const bool data_may_lead = !worst.limit && !aborts && !(served && served->tone == Tone::bad);
     // How a system usually behaves is the answer only if nothing disturbed it.
     const Rank usual = harmed || !run_.faults.empty() ? Rank::detail : Rank::overview;
-    const Rank remark = harmed ? Rank::detail : Rank::remark;
+    // A hot partition or an idle consumer explains a lag that no fault caused.
+    const Rank remark = harmed && !(worst.is(SymptomKind::lag) && run_.faults.empty())
+                            ? Rank::detail
+                            : Rank::remark;
 
     for (const Finding& each : findings_of_setup(run_))
       add(each, Rank::incomplete, Rank::incomplete);

@@ -17,6 +17,9 @@ constexpr ObstacleKind partition_offline{
     "no_candidate", "partitions of {service} had no leader, as none of their in-sync replicas ran"};
 constexpr ObstacleKind silent_broker{"detection",
                                      "{service} had not yet given up on the silent broker {node}"};
+constexpr ObstacleKind leader_cut_off{
+    "leader_unreachable",
+    "producers were cut off from the leaders of their partitions, such as {node}"};
 constexpr ObstacleKind stalled_producer{
     "stalled_connection", "producers still waited for an answer from {node}, which was {state}"};
 constexpr ObstacleKind old_session{
@@ -98,7 +101,7 @@ Obstacle obstacle_at(const BrokerContext& own, const Inquiry& inquiry, Partition
   const EndpointId leader = nodes[state.leader];
   if (!inquiry.reaches(inquiry.client, leader)) {
     const Obstacle found = until_fenced(own, inquiry, leader);
-    return found ? found : Obstacle{.kind = &obstacles::leader_unreachable, .node = leader};
+    return found ? found : Obstacle{.kind = &leader_cut_off, .node = leader};
   }
   if (!needs_followers) return {};
   if (size_of(state.in_sync) < own.layout.min_in_sync()) {

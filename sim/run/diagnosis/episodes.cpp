@@ -359,7 +359,9 @@ std::vector<Episode> find_lag_episodes(const Evidence& evidence, std::uint32_t s
       if (episode.windows.empty()) episode.trigger = suspects;
       add_suspects(episode.trigger, suspects.faults);
       episode.of = service;
-      episode.windows.push_back({start_of(rise), std::min(start_of(next), end)});
+      if (episode.windows.empty() || start_of(rise) - episode.to() > run.interval())
+        episode.windows.push_back({start_of(rise), end});
+      episode.windows.back().to = std::min(start_of(next), end);
       episode.ongoing = next > all.back();
       episode.symptom = {
           Symptom::Kind::lag, 0, 0, 0, std::max(episode.symptom.value, peak), usual, gauge};
