@@ -352,11 +352,18 @@ class TradeOffs {
     std::string last = standing.format(found.to);
     if (standing.topic == "availability") value.swap(last);
     if (value != last) value += " to " + last;
-    if (standing.topic == "outage" && is_price && side.size() == 1) {
+    if (standing.topic == "outage" && is_price) {
       const summary::Outage& outage = standing.outages[most];
-      if (!outage.kind.empty()) value += " for " + wording::operations_of_kind(outage.kind);
-      if (outage.keys < 1) value += " on " + wording::whole_percent(outage.keys) + " of keys";
-      value += joined_by("in", wording::listed(outage.places));
+      const auto all_share = [&](auto member) {
+        return std::ranges::all_of(
+            side, [&](std::size_t run) { return standing.outages[run].*member == outage.*member; });
+      };
+      if (!outage.kind.empty() && all_share(&summary::Outage::kind))
+        value += " for " + wording::operations_of_kind(outage.kind);
+      if (outage.keys < 1 && side.size() == 1)
+        value += " on " + wording::whole_percent(outage.keys) + " of keys";
+      if (all_share(&summary::Outage::places))
+        value += joined_by("in", wording::listed(outage.places));
     }
     if (const std::size_t at = found.predicate.find("{}"); at != std::string::npos)
       found.predicate.replace(at, 2, value);

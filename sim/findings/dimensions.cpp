@@ -183,6 +183,15 @@ class DimensionList {
                      (1 - run.workloads[name].phases[each.name].served().value_or(1));
       return outage(run) > lost_time / 2;
     };
+    const auto shortest = metric_in(phase, "", [](const Requests& each) {
+      double least = NAN;
+      for (const Requests& side : each.sides) least = std::fmin(least, side.outage.longest);
+      return Measured(least);
+    });
+    if (is_uneven && any_run([&](const Summary& run) { return shortest.value_of(run) > 1; })) {
+      add("outage.longest", "  on the best side", "", shortest).always_shown = true;
+      all_.back().id = "sides.best.outage";
+    }
     Dimension& served =
         add("availability", "availability" + when(phase), "availability", overall,
             {"stayed available" + whose_, "served more requests" + when(phase) + " ({})",

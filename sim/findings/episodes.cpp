@@ -234,7 +234,10 @@ class EpisodeWording {
       count += ", among them all " + whom;
     else if (!whom.empty())
       count += (whom[0] == ' ' ? ", mostly" : ", mostly ") + whom;
-    if (symptom_.full_outage > 1)
+    if (episode_.outage_elsewhere > 1)
+      count +=
+          ", and some clients had an outage of " + wording::duration(episode_.outage_elsewhere);
+    else if (symptom_.full_outage > 1)
       count += ", and none was served for " + wording::duration(symptom_.full_outage);
     // A share of a moment says nothing.
     if (is_moment_ || failures < 3) {

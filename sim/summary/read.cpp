@@ -114,7 +114,14 @@ std::optional<Episode::HotPartition> hot_partition_of(const Episode& lag, const 
 /// A symptom names only the group with the longest outage.
 void add_extent(Episode& episode, const Workload& workload) {
   const Symptom& symptom = episode.symptom;
-  if (!(symptom.outage > 0)) return;
+  if (!(symptom.outage > 0)) {
+    for (const OutageGroup& each : workload.outages) {
+      if (each.kind.empty() && each.longest > symptom.full_outage + 1 &&
+          each.longest_from < episode.to && each.longest_from + each.longest > episode.from)
+        episode.outage_elsewhere = std::fmax(episode.outage_elsewhere, each.longest);
+    }
+    return;
+  }
   const Names& places = symptom.sides.empty() ? symptom.regions : symptom.sides;
   for (const OutageGroup& each : workload.outages) {
     const std::string& place = symptom.sides.empty() ? each.region : each.side;
