@@ -365,6 +365,11 @@ class TradeOffs {
       if (all_share(&summary::Outage::places))
         value += joined_by("in", wording::listed(outage.places));
     }
+    const double nodes = runs_[most].summary.nodes();
+    const auto is_smaller = [&](const ComparedRun& run) { return run.summary.nodes() < nodes; };
+    if (standing.id == "capacity" && side.size() == 1 && runs_[most].summary.services.size() == 1 &&
+        std::ranges::any_of(runs_, is_smaller))
+      value += " on " + wording::counted(nodes, "node");
     if (const std::size_t at = found.predicate.find("{}"); at != std::string::npos)
       found.predicate.replace(at, 2, value);
     return found;

@@ -442,7 +442,7 @@ class DimensionList {
     const std::string currency = first_.cost ? first_.cost->currency : "";
     if (any_run([&](const Summary& run) { return !run.cost || run.cost->currency != currency; })) {
       add("cost.monthly", "nodes", "cost", {&Summary::nodes},
-          {"", "needs fewer nodes ({})", "needs {} nodes"})
+          {"", "has fewer nodes ({})", "has {} nodes"})
           .id = "nodes";
       return;
     }
