@@ -105,12 +105,16 @@ struct StaleReads {
                     episode)
 
   Finding text() const {
-    std::string stale = fmt::format("{} of reads were stale{}{}", wording::percent(share),
-                                    joined_by("for", workload), wording::in_phase(phase));
-    if (phase != "all" && share_before < share)
+    const bool is_usual = phase != "all" && phase != "before" && share < 1.1 * share_before;
+    std::string stale = fmt::format(
+        "{} of reads were stale{}{}", wording::percent(is_usual ? share_before : share),
+        joined_by("for", workload), is_usual ? " even without faults" : wording::in_phase(phase));
+    if (phase != "all" && !is_usual && share_before < share)
       stale += fmt::format(" ({} before)", wording::percent(share_before));
     // A read right after a write misses it by no time at all.
-    if (max_age >= 1e-5) stale += ", by up to " + wording::duration(max_age);
+    if (max_age >= 1e-5)
+      stale += (is_usual ? ", and" + wording::in_phase(phase) : ",") + " by up to " +
+               wording::duration(max_age);
     if (!source)
       return {wording::sentence(joined_clauses(
                   {stale, has_cache ? "" : verdicts.guarantee(), verdicts.others()})),
@@ -269,7 +273,9 @@ std::optional<Finding> finding_of_consistency(const Summary& run, const Episodes
   if (!facts.source && run.diagnosis.stale.contains(workload.name))
     facts.source = run.diagnosis.stale(workload.name);
   // A phase is named after all its faults, harmless or not.
-  if (best != nullptr && (rank(best) == 0 || run.faults.size() > 1)) facts.episode = *best;
+  // Stray reads far apart tell no time.
+  if (best != nullptr && ((rank(best) == 0 && best->times == 1) || run.faults.size() > 1))
+    facts.episode = *best;
   if (auto& source = facts.source;
       source && source->lag > 0 && !facts.episode && phase.name != "all") {
     // The episode may outlast the phase that is told.
