@@ -10,13 +10,21 @@ using summary::Busiest;
 struct SteadyBottleneck {
   Limit limit;
   bool run_has_faults;
-  FAULTLINE_FINDING("bottleneck", limit, run_has_faults)
+  Measured queue_growth;  ///< It is in requests a second, and unknown unless the queue grows.
+  FAULTLINE_FINDING("bottleneck", limit, run_has_faults, queue_growth)
 
   Finding text() const {
-    return {
-        fmt::format("{} bottleneck is {}.{}{}", run_has_faults ? "Even without faults, the" : "The",
-                    qualified_limit_text(limit), limit_details(limit), load_caveat(limit.basis)),
-        Tone::bad, "load", limit.owner()};
+    const std::string overload = queue_growth > 0
+                                     ? fmt::format(
+                                           " It is overloaded: the queue grows by {} requests/s, "
+                                           "so requests would fail in a longer run.",
+                                           wording::rounded(queue_growth, 2))
+                                     : "";
+    return {fmt::format("{} bottleneck is {}.{}{}{}",
+                        run_has_faults ? "Even without faults, the" : "The",
+                        qualified_limit_text(limit), overload, limit_details(limit),
+                        load_caveat(limit.basis)),
+            Tone::bad, "load", limit.owner()};
   }
 };
 
@@ -91,6 +99,16 @@ struct NearlyIdle {
             Tone::plain, "load"};
   }
 };
+
+/// Requests that were answered only after the load had stopped are no part of the goodput. A closed
+/// loop has some too, but its latency does not rise.
+Measured queue_growth(const Summary& run) {
+  if (!run.faults.empty() || run.partial || run.workloads.size() != 1) return {};
+  const Requests& all = run.workloads.front().all();
+  const double growth = all.ok / (run.duration - run.warmup) - all.goodput;
+  const bool grows = growth > 0.02 * all.goodput && all.latency.p99 > 1.25 * all.latency.p50;
+  return grows && all.availability == 1 ? growth : Measured::unknown;
+}
 
 std::string places_text(double on, double out_of, bool of_hosts) {
   return out_of > 1 ? fmt::format(" on {:g} of {:g} {}", on, out_of, of_hosts ? "hosts" : "nodes")
@@ -169,7 +187,7 @@ std::optional<Finding> finding_of_bottleneck(const Summary& run, const Episodes&
       return each->limit && each->limit->is_same(*steady);
     };
     if (steady && std::ranges::none_of(episodes, names_it))
-      return finding(SteadyBottleneck{*steady, !run.faults.empty()});
+      return finding(SteadyBottleneck{*steady, !run.faults.empty(), queue_growth(run)});
     if (std::ranges::any_of(episodes,
                             [](const Episode* each) { return each->limit || each->filled; }))
       return std::nullopt;
