@@ -54,7 +54,7 @@ class EpisodeWording {
     Finding found = located(bottleneck(limit), "load", limit.owner());
     if (!episode_.hot_partition) {
       const std::string held = holding_time(limit);
-      const std::string causes = on_top() + meanwhile();
+      const std::string causes = filled() + on_top() + meanwhile();
       (is_brief(found.harm + held + causes + remedy()) ? found.harm : found.aside) += held;
       found.harm += causes;
     }

@@ -184,7 +184,10 @@ std::optional<Finding> finding_of_bottleneck(const Summary& run, const Episodes&
   if (run.extrapolation.overloaded.empty()) {
     const auto& steady = run.diagnosis.bottleneck;
     const auto names_it = [&](const Episode* each) {
-      return each->limit && each->limit->is_same(*steady);
+      // Of two quotas of one service, the one that refused more is the limit.
+      return each->limit && (each->limit->is_same(*steady) ||
+                             (run.faults.empty() && each->limit->of == steady->of &&
+                              steady->refused > 0 && each->limit->refused > steady->refused));
     };
     if (steady && std::ranges::none_of(episodes, names_it))
       return finding(SteadyBottleneck{*steady, !run.faults.empty(), queue_growth(run)});

@@ -34,7 +34,7 @@ std::string episode_cause(const Summary& run, const Summary& best,
     const auto main = std::ranges::max_element(causes_in(*each), {}, excess);
     const auto is_filled = [](const Episode* other) { return other->filled.has_value(); };
     if (const auto& pool = each->filled;
-        pool && std::ranges::none_of(best.episodes_in(metric.phase), is_filled))
+        pool && !each->limit && std::ranges::none_of(best.episodes_in(metric.phase), is_filled))
       return fmt::format("waiting requests took up the {} of {}, which shut out others", pool->noun,
                          pool->of);
     if (!each->reasons.empty() && main->reason != "limit" && !main->text.empty())

@@ -137,6 +137,17 @@ void add_extent(Episode& episode, const Workload& workload) {
                             5 * failed < symptom.affected;
 }
 
+/// Requests that wait for locks can fill a pool, which then refuses those that need no lock.
+void add_filled_pool(Episode& episode, const Summary& run) {
+  if (!episode.limit || episode.limit->resource != "locks" || !episode.is(SymptomKind::errors))
+    return;
+  for (const Limit& each : run.resources("all")) {
+    if (each.of == episode.limit->of && each.capacity > 0 &&
+        2 * each.refused > episode.symptom.affected)
+      episode.filled = each;
+  }
+}
+
 void complete_diagnosis(Summary& run) {
   Diagnosis& diagnosis = run.diagnosis;
   for (auto* limit : {&diagnosis.bottleneck, &diagnosis.busiest}) {
@@ -146,6 +157,7 @@ void complete_diagnosis(Summary& run) {
     if (episode.limit) complete_limit(*episode.limit, run);
     episode.guesses = run.guesses.among(episode.rests_on);
     episode.hot_partition = hot_partition_of(episode, run);
+    add_filled_pool(episode, run);
     add_extent(episode, run.workloads[episode.of]);
     episode.run_has_faults = !run.faults.empty();
     for (const Event& event : episode.events) {  // older results have split brain only here

@@ -11,6 +11,7 @@
 #include "sim/components/transport/tcp_layer.hpp"
 #include "sim/core/cold_sort.hpp"
 #include "sim/model/leader_events.hpp"
+#include "sim/run/diagnosis/limits.hpp"
 #include "sim/run/diagnosis/reigns.hpp"
 #include "sim/run/result/cause_wording.hpp"
 #include "sim/run/result/result.hpp"
@@ -325,19 +326,30 @@ class DiagnosisWriter {
            {"share", static_cast<double>(requests) / static_cast<double>(of.symptom.affected)},
            {"length", nullptr}});
     };
-    if (of.limit) {
-      const Json& limit = written["limit"];
-      add(of.causes.by_limit, "limit", limit["of"],
-          fmt::format("the limit was the {} of {}", of.limit->usage.key.kind->noun,
+    const auto add_limit = [&](std::uint64_t requests, const Json& limit) {
+      add(requests, "limit", limit["of"],
+          fmt::format("the limit was the {} of {}", limit["noun"].get<std::string>(),
                       limit["of"].get<std::string>()),
           limit["settings"].empty() ? "" : limit["settings"][0]["name"].get<std::string>());
+    };
+    std::uint64_t unknown = of.causes.unknown;
+    if (of.limit) {
+      add_limit(of.causes.by_limit, written["limit"]);
+      // A second limit of that service may have refused the rest.
+      const ResourceUsage& first = of.limit->usage;
+      for (const ResourceUsage& each :
+           run_.recorder().resource_series().usage(intervals_of(run_, of.windows))) {
+        if (first.refused > 0 && each.key.of == first.key.of && each.key != first.key &&
+            5 * each.refused > 4 * unknown)
+          add_limit(std::exchange(unknown, 0), limit({each}));
+      }
     } else if (of.delay) {
       add(of.causes.by_delay, "delay", written["delay"]["of"],
           "requests failed or were held up at " + written["delay"]["of"].get<std::string>(), "");
     }
     cold_sort(list, std::greater{},
               [](const Json& each) { return each["affected"].get<std::uint64_t>(); });
-    add(of.causes.unknown, "unknown", "", "the cause was not found", "");
+    add(unknown, "unknown", "", "the cause was not found", "");
     return list;
   }
 
