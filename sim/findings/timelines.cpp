@@ -47,6 +47,12 @@ std::string place_label(const Workload& workload, const Names& places) {
   if (lines.size() < 2) return "";
   if (lines.size() == 2 && places.size() > std::min(lines[0].places.size(), lines[1].places.size()))
     return " elsewhere";
+  const auto is_long = [](const Names& names) {
+    return names.size() == 1 && names[0].size() > max_name_length;
+  };
+  if (lines.size() == 2 && is_long(places) && lines[0].places.size() == lines[1].places.size() &&
+      is_long(lines[0].places) != is_long(lines[1].places))
+    return " elsewhere";
   if (places.size() == 1) return " in " + shortened(places[0]);
   return fmt::format(" in {} {}", places.size(),
                      workload.all().sides.empty() ? "regions" : "places");
@@ -59,7 +65,7 @@ Names short_names(const ComparedRuns& runs) {
   whole.reserve(runs.size());
   for (const ComparedRun& run : runs) whole.push_back(run.name);
   const auto is_long = [](const std::string& name) { return name.size() > max_name_length; };
-  const bool are_chains = whole.back().find_first_of("+,") != std::string::npos;
+  const bool are_chains = whole.back().find_first_of("+,:") != std::string::npos;
   Names names =
       are_chains && std::ranges::any_of(whole, is_long) ? distinguishing_words(whole) : whole;
   while (std::ranges::any_of(names, is_long)) {
