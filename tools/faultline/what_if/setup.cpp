@@ -10,6 +10,7 @@
 #include "sim/experiment/capacity/load.hpp"
 #include "sim/run/wording.hpp"
 #include "sim/scenario/cluster/cluster.hpp"
+#include "sim/scenario/presets/preset_wording.hpp"
 #include "sim/scenario/workload/arrivals.hpp"
 #include "sim/scenario/workload/workload.hpp"
 #include "sim/summary/look_up.hpp"
@@ -88,7 +89,8 @@ std::vector<std::string> setup_of(const Scenario& scenario, bool brief, bool is_
         shards > 1 ? fmt::format("{} shards {} ", shards,
                                  service.is_cluster() || service.copies > 1 ? "of" : "on")
                    : "",
-        with_count(settings.value("nodes", service.nodes_each()), "node")));
+        with_count(settings.value("nodes", service.nodes_each()),
+                   source_of(service) ? "consumer" : "node")));
     if (service.is_cluster())
       phrases.back() += " on " + with_count(hosts_in_use(service, shards), "host");
     if (!brief && settings.value("work", Json()) == "0s" && !settings.contains("write_work") &&
@@ -102,6 +104,13 @@ std::vector<std::string> setup_of(const Scenario& scenario, bool brief, bool is_
                scenario.topology.regions.size() == 1)
         phrases.push_back(fmt::format("{}={}", name, shown_value(settings[key].front())));
     }
+    if (settings.contains("replication_factor") && settings.contains("acks")) {
+      phrases.push_back("RF=" + shown_value(settings["replication_factor"]));
+      phrases.push_back("acks=" + shown_value(settings["acks"]));
+    }
+    if (const auto manager = preset_text(service, "setup", "failover", "");
+        !manager.empty() && service.nodes_each() > 1 && services.size() == 1)
+      phrases.push_back(fmt::format("failover by {}", manager));
     if (brief) continue;
     if (settings.value("read_repair", Json()) == "blocking")
       phrases.emplace_back("reads write back (read_repair)");
@@ -117,6 +126,11 @@ std::vector<std::string> setup_of(const Scenario& scenario, bool brief, bool is_
     phrases.push_back(load < 10 ? fmt::format("{:.2g} requests/s", load)
                                 : wording::counted(std::round(load), "request") + "/s");
   const WorkloadSettings& clients = scenario.workloads.front();
+  const KeySettings& keys = clients.keys;
+  const bool has_hot_key = keys.kind == KeySettings::Kind::hotspot &&
+                           keys.hot_keys * static_cast<double>(keys.count) < 1.5;
+  if (scenario.workloads.size() == 1 && clients.type != nullptr && has_hot_key)
+    phrases.push_back(fmt::format("one key gets {:g} % of them", 100 * keys.hot_operations));
   if (scenario.workloads.size() > 1 || clients.type != nullptr ||
       (brief && !is_chain && services.size() > 3))
     return phrases;
@@ -129,16 +143,14 @@ std::vector<std::string> setup_of(const Scenario& scenario, bool brief, bool is_
                                   inserts > 0 && inserts == writes ? " of rising keys" : ""));
   if (clients.read_before_write == true && writes > inserts)
     phrases.emplace_back("writers read and merge first");
-  const KeySettings& keys = clients.keys;
   phrases.push_back(wording::counted(static_cast<double>(keys.count), "key"));
   if (keys.kind == KeySettings::Kind::zipfian)
     phrases.back() += fmt::format(" (Zipf {:g})", keys.exponent);
   if (keys.kind == KeySettings::Kind::latest) phrases.back() += " (the newest are hot)";
   if (keys.kind == KeySettings::Kind::hotspot) {
     phrases.back() +=
-        keys.hot_keys * static_cast<double>(keys.count) < 1.5
-            ? fmt::format(" (one gets {:g} % of the requests)", 100 * keys.hot_operations)
-            : fmt::format(" ({:g} % of them hot)", 100 * keys.hot_keys);
+        has_hot_key ? fmt::format(" (one gets {:g} % of the requests)", 100 * keys.hot_operations)
+                    : fmt::format(" ({:g} % of them hot)", 100 * keys.hot_keys);
   }
   phrases.push_back(fmt::format("timeout {:g} s", seconds(clients.timeout)));
   return phrases;
