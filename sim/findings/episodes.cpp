@@ -330,6 +330,11 @@ class EpisodeWording {
     if (events_.empty() || episode_.limit) return "";
     // Of many stretches, an election explains only one; what has a setting may explain all.
     const Event& last = events_.back();
+    // A rebalance only follows from the loss of a consumer just before it.
+    if (lag_ && last.setting == "assignor" && events_.size() > 1) {
+      const Event& loss = events_[events_.size() - 2];
+      if (loss.service == last.service && last.at - loss.at < 5) return "; " + event_text(loss);
+    }
     if (episode_.times <= 2 || has_setting(last)) return "; " + event_text(last);
     const auto cause = std::find_if(events_.rbegin(), events_.rend(), has_setting);
     if (cause == events_.rend() || !(last.times > 2)) return "";

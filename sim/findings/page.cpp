@@ -13,6 +13,19 @@
 namespace faultline::findings {
 namespace {
 
+/// The time to recover leaves out consumers, and failures of under 1 % of the requests.
+std::string later_recovery(const Summary& run, double time) {
+  const summary::Fault& loss = *run.site_loss();
+  for (const Episode& each : run.diagnosis.episodes) {
+    const bool is_lag = each.is(SymptomKind::lag);
+    if (each.trigger.fault == loss.label && !each.ongoing && each.to - loss.from > time + 2 &&
+        !run.trials.known() && (is_lag || each.is(SymptomKind::errors)))
+      return fmt::format(" ({} until {})", wording::duration(each.to - loss.from),
+                         is_lag ? each.of + " caught up" : "the last failure");
+  }
+  return "";
+}
+
 std::string recovery_objectives(const Summary& run) {
   double time = NAN;
   for (const Workload& each : run.workloads) time = std::fmax(time, run.site_recovery(each));
@@ -38,7 +51,7 @@ std::string recovery_objectives(const Summary& run) {
   return fmt::format("Recovery time (RTO): {}. Data lost (RPO): {}.",
                      std::isinf(time)
                          ? "no full recovery while " + run.site_loss()->first_target() + " was down"
-                         : wording::quantity(time, "duration"),
+                         : wording::quantity(time, "duration") + later_recovery(run, time),
                      lost.empty() ? "none in this run" : wording::listed(lost));
 }
 
