@@ -190,7 +190,9 @@ std::optional<Finding> unharmed(const Summary& run, const Episodes& episodes,
       facts.p99_to = phase->latency.p99;
     }
     if (is_shift) add_load_shift(run, facts);
-    if (loses_nodes(run)) facts.waits_for = run.services[workload.target].waits_for;
+    if (loses_nodes(run) ||
+        (!is_shift && !rise && !facts.p99_to.known() && run.faults[0].kind == "link"))
+      facts.waits_for = run.services[workload.target].waits_for;
     Finding found = finding(facts, workload.name);
     const std::string fault = label_in_phase(phase->name);
     if (std::ranges::none_of(episodes,

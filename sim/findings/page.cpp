@@ -134,6 +134,12 @@ Page page_of_run(const ComparedRun& run, const PageSetup& setup, bool with_detai
   if (Table causes = causes_table(summary); !causes.rows.empty())
     page.tables.push_back(std::move(causes));
   page.remarks = closing_facts(summary);
+  // What a store lost is part of the answer, even if other findings leave it no room.
+  for (const Finding& each : page.findings) {
+    if (each.id == "no_lost_writes" && each.is_detail && summary.services.size() == 1 &&
+        loses_nodes(summary) && summary.site_loss() == nullptr)
+      page.remarks.push_back(each.harm);
+  }
   add_clauses(summary, setup, "", page);
   if (with_details) {
     page.details = phase_tables(summary);
