@@ -105,6 +105,9 @@ MEASURES = {
     "lost": lambda run: run.harm("lost_writes", "lost_records"),
     "lost_rate": lambda run: run.harm("lost_writes") / (run.fault["to"] - run.fault["from"]),
     "can_lose": lambda run: run.harm("loss_risk"),
+    # "at_risk" is the write rate x the replication lag, and 0 if writes wait for a second node.
+    "at_risk": lambda run: sum(each["writes"]
+                               for each in run.facts.get("loss_windows", {}).values()),
     "guaranteed": lambda run: run.facts["checks"]["linearizable"] == "guaranteed",
 }
 
