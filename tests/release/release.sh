@@ -31,6 +31,9 @@ declare -A corrected_question=([5.json]='db.lag = db.ship_delay; delete db.ship_
                                [8.json]='j.workloads.clients.client = "driver"'
                                [9.json]='db.hosts = "dedicated"' [10.json]='db.hosts = "dedicated"')
 
+# In the questions of all releases, a lost region now loses power and takes its clients along.
+lost_region='j.faults[0].crash = {target: j.faults[0].crash, disk: "unsynced_lost", clients: true}'
+
 # Named stores now have latency tails.
 with_tails='if (j.services.db?.model) Object.assign(j.topology, {
   within: {latency: "mixture(0.95: uniform(0.22ms, 0.27ms), 0.05: 0.25ms + exponential(0.5ms))"},
@@ -201,6 +204,7 @@ check_questions() {
     read -ra words < <(sed -n "${file%.json}p" "$here/questions.txt")
     [[ $1 != 717e6c6c ]] || edit "$1/questions/$file" \
       "$with_tails; const db = j.services.db; ${corrected_question[$file]:-}"
+    [[ $file != 11.json ]] || edit "$1/questions/$file" "$lost_region"
     expect 0 run "$1/questions/$file" --json --no-reruns
     mv out "$1/written/$file"
     if [[ ! -e asked/$file ]]; then

@@ -45,6 +45,15 @@ class Spread(ProgramCase):
                 for rate in rates:  # at least 200 requests each, so a deviation of 7 %
                     self.assertAlmostEqual(rate * nodes / 300, 1, delta=0.25)
 
+    def test_five_read_replicas_take_a_fifth_of_the_reads_each(self):
+        result = ran(f"postgres:standby-reads --nodes 6 --writes 0% {BRIEF}")
+        for rate in result["services"]["db"]["request_rate_by_node"]["all"][1:]:
+            self.assertAlmostEqual(rate, 300 / 5, delta=10)
+
+    def test_writes_go_straight_to_the_primary_when_reads_are_spread(self):
+        result = ran(f"postgres:standby-reads --nodes 6 --writes 100% {BRIEF}")
+        self.assertEqual(result["services"]["db"]["request_rate_by_node"]["all"][1:], [0] * 5)
+
     def test_each_replica_of_a_shard_has_a_host(self):
         for line, hosts in (("mongodb --shards 2", 6), ("mysql --shards 5", 15),
                             ("redis-cluster", 6), ("redis-cluster --shards 5", 10),
@@ -189,6 +198,46 @@ class FaultsAndChanges(ProgramCase):
         shift = Findings(ran("s.json --change load=3x@4s --set interval=1s"))["stayed_available"]
         self.assertEqual(shift["loaded"], "front")
         self.assertAlmostEqual(shift["peak_rate"], 150, delta=1)
+
+
+class LostSites(ProgramCase):
+    def recovery(self, name):
+        result = ran(f"{name} --regions 3 --crash region@3s+50s --duration 50s --load 200")
+        return result["workloads"]["clients"]["recoveries"][0]["recovered_after"] or float("inf")
+
+    def test_drivers_keep_the_new_primary(self):
+        # The lock lasts up to 30 s. Then one search fails and one succeeds, in under 3 s each.
+        self.assertLess(self.recovery("postgres"), 36)
+
+    def test_the_driver_of_mysql_skips_the_dead_primary(self):
+        # Detection takes up to 10 s, and a request up to 2 s. A connect timeout would take 30 s.
+        self.assertLess(self.recovery("mysql"), 14)
+
+    def test_load_moves_to_the_nearest_region_and_returns(self):
+        result = ran("cassandra --regions us-east-1,us-east-2,eu-west-1 --crash region@3s+6s "
+                     "--duration 15s --load 300 --writes 0%")
+        self.assertGreater(clients(result)["availability"], 0.999)
+        rates = result["services"]["db"]["request_rate_by_node"]
+        for phase, loads in (("during", [0, 200, 100]), ("after", [100, 100, 100])):
+            for region, load in enumerate(loads):
+                self.assertAlmostEqual(sum(rates[f"{phase} crash us-east-1"][region::3]), load,
+                                       delta=20)
+
+    def test_only_clients_of_stores_move_and_only_if_they_have_another_site(self):
+        for line, moves in (("etcd --crash zone", True), ("kafka --regions 3 --crash region", True),
+                            ("mongodb --shards 2 --crash zone", True),
+                            ("etcd --crash region", False),
+                            ("lb+app+postgres --regions 3 --crash region", False)):
+            self.assertEqual("clients" in written(line)["faults"][0]["crash"], moves, line)
+
+    def test_a_site_loses_what_was_not_synced(self):
+        for line, loses in (("raft:durability=write --crash region", True),
+                            ("raft:durability=write --nodes 1 --crash zone", True),
+                            ("raft:durability=write --crash all", False),
+                            ("raft:durability=fsync --crash region", False)):
+            harms = ran(f"{line}@3.5s+1s {BRIEF}")["facts"]["harms"].values()
+            lost = sum(each["value"] for each in harms if each["harm"] == "lost_writes")
+            self.assertEqual(lost > 0, loses, line)
 
 
 if __name__ == "__main__":
