@@ -1,6 +1,7 @@
 #include "sim/scenario/workload/clients.hpp"
 
 #include <algorithm>
+#include <chrono>
 #include <utility>
 
 #include "sim/components/naming/resolver.hpp"
@@ -13,6 +14,10 @@
 
 namespace faultline {
 namespace {
+
+/// A restarted site gets no load while its services start. Then its sessions return one by one.
+constexpr Duration failback_delay = std::chrono::seconds(10);
+constexpr Duration failback_ramp = std::chrono::seconds(10);
 
 /// The nodes of a service as they stand before the copies of the one behind it.
 Upstream guards_of(const Service& service) {
@@ -162,6 +167,7 @@ void Clients::on_restart(void* clients, std::uint64_t site) {
   auto& self = *static_cast<Clients*>(clients);
   Client& client = *self.clients_[site];
   if (--client.crashes > 0) return;
+  client.restarted = self.world_.queue.now();
   if (TcpLayer* const tcp = TcpLayer::of(self.world_)) {
     for (const EndpointId node : self.called_.nodes) tcp->disconnect(client.endpoint.id(), node);
   }
@@ -171,8 +177,8 @@ void Clients::on_restart(void* clients, std::uint64_t site) {
 
 void Clients::choose_substitutes() {
   for (const auto& client : clients_) {
-    client->substitutes.clear();
     if (client->crashes == 0) continue;
+    client->substitutes.clear();
     Duration nearest = Duration::max();
     for (std::size_t site = 0; site < clients_.size(); ++site) {
       const Client& other = *clients_[site];
@@ -182,6 +188,15 @@ void Clients::choose_substitutes() {
       client->substitutes.push_back(site);
     }
   }
+}
+
+Clients::Client& Clients::substitute_for(std::size_t session) {
+  Client& home = home_of(session);
+  const std::uint64_t hash = scatter(session);
+  Client& other = *clients_[home.substitutes[hash % home.substitutes.size()]];
+  const Time returns = home.restarted + failback_delay +
+                       Duration(static_cast<Duration::rep>(hash >> 1U)) % failback_ramp;
+  return home.crashes == 0 && (world_.queue.now() >= returns || other.crashes > 0) ? home : other;
 }
 
 Request Clients::request(std::size_t session, OperationKind kind, Key key) {

@@ -60,7 +60,7 @@ class Clients {
   bool target_is_name() const { return name_.has_value(); }
 
   /// While their host is down, sessions send from the nearest sites that are up, if there are any,
-  /// but still count for their own site. They return to a restarted driver.
+  /// but still count for their own site. They return gradually, to a restarted driver.
   void schedule_crash(const std::vector<HostId>& hosts, Time from, Time to);
 
   void add_streams(StreamDigests& digests) const;
@@ -82,17 +82,18 @@ class Clients {
     std::vector<TransportRef> connections;         ///< by session, if they have any
     int crashes = 0;                               ///< in force now
     std::vector<std::size_t> substitutes;          ///< the sites that its sessions have moved to
+    Time restarted{};
   };
   /// What a session knows of the addresses behind the target's name.
   struct Bearings;
 
   Client& home_of(std::size_t session) { return *clients_[sessions_[session].client]; }
   /// The site from which a session sends now.
-  std::size_t sender_of(std::size_t session) {
-    const std::vector<std::size_t>& others = home_of(session).substitutes;
-    return others.empty() ? sessions_[session].client : others[scatter(session) % others.size()];
+  Client& client_of(std::size_t session) {
+    Client& home = home_of(session);
+    return home.substitutes.empty() ? home : substitute_for(session);
   }
-  Client& client_of(std::size_t session) { return *clients_[sender_of(session)]; }
+  Client& substitute_for(std::size_t session);
   static void on_crash(void* clients, std::uint64_t site);
   static void on_restart(void* clients, std::uint64_t site);
   void choose_substitutes();

@@ -215,10 +215,11 @@ class LostSites(ProgramCase):
 
     def test_load_moves_to_the_nearest_region_and_returns(self):
         result = ran("cassandra --regions us-east-1,us-east-2,eu-west-1 --crash region@3s+6s "
-                     "--duration 15s --load 300 --writes 0%")
+                     "--duration 39s --load 300 --writes 0%")
         self.assertGreater(clients(result)["availability"], 0.999)
         rates = result["services"]["db"]["request_rate_by_node"]
-        for phase, loads in (("during", [0, 200, 100]), ("after", [100, 100, 100])):
+        # A session returns after 15 s on average, which is half of the last phase.
+        for phase, loads in (("during", [0, 200, 100]), ("after", [50, 150, 100])):
             for region, load in enumerate(loads):
                 self.assertAlmostEqual(sum(rates[f"{phase} crash us-east-1"][region::3]), load,
                                        delta=20)
