@@ -91,6 +91,11 @@ bool commits_asynchronously(const ServiceSettings& store) {
 std::string why_it_forgets(const Scenario& scenario, OwnerId service) {
   const ServiceSettings& store = scenario.services[service];
   const bool in_memory = is_set_to(store, "durability", "memory");
+  const bool syncs = is_set_to(store, "durability", "fsync") &&
+                     std::ranges::none_of(scenario.faults, [](const FaultSettings& fault) {
+                       const auto* disk = std::get_if<DiskFault>(&fault.fault);
+                       return disk != nullptr && disk->lose_syncs;
+                     });
   std::string why = in_memory ? "nothing is kept on disk, not even a snapshot (durability)" : "";
   for (const FaultSettings& fault : scenario.faults) {
     const auto* crash = std::get_if<CrashFault>(&fault.fault);
@@ -98,7 +103,7 @@ std::string why_it_forgets(const Scenario& scenario, OwnerId service) {
     if (std::ranges::count(crash->nodes, service, &NodeRef::service) > 0 ||
         strikes(scenario, service, fault, crash->hosts)) {
       if (crash->disk == DiskFate::lost) return "a disk was lost";
-      if (in_memory) continue;
+      if (in_memory || syncs) continue;
       why = "they were not synced to disk yet";
       if (store.model->parameters().find("durability") != nullptr) why += " (durability)";
     }

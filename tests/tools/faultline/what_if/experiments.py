@@ -231,6 +231,10 @@ class LostSites(ProgramCase):
                             ("lb+app+postgres --regions 3 --crash region", False)):
             self.assertEqual("clients" in written(line)["faults"][0]["crash"], moves, line)
 
+    def test_a_store_that_syncs_keeps_its_guarantee(self):
+        checks = ran(f"raft:durability=fsync --crash zone {BRIEF}")["facts"]["checks"]
+        self.assertEqual(checks["linearizable"], "guaranteed")
+
     def test_a_site_loses_what_was_not_synced(self):
         for line, loses in (("raft:durability=write --crash region", True),
                             ("raft:durability=write --nodes 1 --crash zone", True),
