@@ -7,7 +7,7 @@
 
 namespace faultline {
 
-/// The unit of a plain number under the parameter's alias: "ms", "s", or empty if it implies none.
+/// The unit of a plain number under the parameter's alias: "ms", "s", "B", or else empty.
 std::string unit_of_alias(const ParameterInfo& info);
 
 /// Notes each alias in `object` as another spelling, so that the next reading finds the parameter's

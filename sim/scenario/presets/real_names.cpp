@@ -110,7 +110,7 @@ Json translate_setting(const std::string& name, const Json& entry, const Json& v
       each = value.is_number() && value >= 0
                  ? json_or_text(fmt::format("{}", value.get<double>() + 1))
                  : value;
-    } else if (pattern == "*B" && size_units.contains(text.substr(unit))) {
+    } else if (pattern == "*B" && unit > 0 && size_units.contains(text.substr(unit))) {
       each = text.substr(0, unit) + shown_value(size_units.at(text.substr(unit)));
     } else if (pattern.starts_with('*')) {
       each = pattern.size() > 1 && value.is_number() ? Json(text + pattern.substr(1)) : value;
