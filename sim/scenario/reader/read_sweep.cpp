@@ -7,6 +7,7 @@
 #include "sim/core/text.hpp"
 #include "sim/scenario/json/spelling.hpp"
 #include "sim/scenario/presets/aliases.hpp"
+#include "sim/scenario/presets/real_names.hpp"
 #include "sim/scenario/reader/reader.hpp"
 #include "sim/scenario/reader/reading.hpp"
 #include "sim/scenario/schema/tables.hpp"
@@ -76,6 +77,10 @@ std::optional<std::string> unknown_key(const Reading& reading, const Axis& axis,
     if (beside(other)) return std::nullopt;
   }
   Json root = reading.document.root();
+  const Json::json_pointer place(axis.pointer());
+  if (root.contains(place.parent_pointer()) &&
+      real_names_of(root[place.parent_pointer()]).contains(place.back()))
+    return std::nullopt;  // Each point translates a real setting.
   root.erase("sweep");
   root.erase("folder");  // which is in the reading's own already
   Document point = Document::parse(root.dump(), reading.document.name());

@@ -124,6 +124,11 @@ class Meanings(ProgramCase):
             notes = output("validate", *line.split(), "--regions", "2", "--set", "CL=ONE")
             self.assertIn(f"ONE is 1 of {total} replicas", notes, line)
 
+    def test_a_sweep_varies_the_real_settings_of_a_model(self) -> None:
+        for axis in "RF=1,3", "CL=ONE,ALL":
+            call(*f"sweep cassandra --regions 2 --vary {axis} --load 10/s --duration 2s --trials 2 "
+                  f"--out {axis[:2]} --no-report".split())
+
     def test_a_majority_read_shows_only_what_a_majority_has(self) -> None:
         # The third of the clients that is in the primary's region reads before any secondary has
         # answered.
