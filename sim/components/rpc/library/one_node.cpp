@@ -23,7 +23,7 @@ class OneNode final : public ClientLibrary {
     Connection* current = nullptr;
     bool searching = false;
     /// Requests that waited for the search are sent with only a part of their timeout left. Until
-    /// they have all ended, a timeout is no sign that `current` is silent.
+    /// a whole timeout has passed, theirs are no sign that `current` is silent.
     Time trusted_until{};
   };
 
@@ -48,7 +48,7 @@ class OneNode final : public ClientLibrary {
       fail_requests(reads, now() - began);
     } else {
       ++pool.current->idle;
-      pool.trusted_until = now() + timeout;
+      pool.trusted_until = now() + std::min(timeout, settings_.connect_timeout.value_or(timeout));
       wake_requests();
     }
   }
