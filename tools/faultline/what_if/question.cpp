@@ -441,11 +441,15 @@ void Question::finish(double timer, const std::optional<std::uint64_t>& seed) {
     return;
   if (is_store_ || !chain_.empty()) spread_replica_reads();
   if (!is_resumed_ && !names_file(word_)) spread_over_zones(document_, read());
+  // Faults name the nodes and sites of a store as it was typed, whatever shards it gets here.
+  const Scenario unsharded = read();
   const auto stops_nodes = [](const Given& each) {
-    return is_one_of(each.name, {"crash", "partition", "pause"});
+    // With several leaders, no zone has only followers.
+    return is_one_of(each.name, {"crash", "partition", "pause"}) &&
+           !each.value.starts_with("follower-minority");
   };
   if (!is_resumed_ && !names_file(word_) && std::ranges::any_of(given_, stops_nodes))
-    shard_partitions(document_, read());
+    shard_partitions(document_, unsharded);
   const Scenario calm = read();
   const std::vector<std::string> setup = setup_of(calm, false, !chain_.empty());
   assumptions_.insert(assumptions_.begin(), setup.begin(), setup.end());
@@ -460,7 +464,7 @@ void Question::finish(double timer, const std::optional<std::uint64_t>& seed) {
   if (!calm.faults.empty()) assumptions_.emplace_back("the file's own faults");
   double duration = seconds(calm.duration);
   if (has(Layer::incident)) {
-    apply(Layer::incident, [&](const Given& each) { add_incident(each, calm); });
+    apply(Layer::incident, [&](const Given& each) { add_incident(each, unsharded); });
     apply(Layer::incident_setting, [&](const Given& each) { set_value(each); });
     if (!options_.contains("/duration") && end_ > duration)
       document_.set("/duration", span_text(end_));
