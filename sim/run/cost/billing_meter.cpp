@@ -231,7 +231,12 @@ std::vector<TrafficMeter::Party> BillingMeter::parties() const {
   for (std::size_t i = 0; i < nodes_.size(); ++i) {
     const BilledNode& node = nodes_[i];
     const ServicePricing& pricing = scenario_.pricing->services[node.service];
-    const ManagedPrices* tariff = scenario_.pricing->tariff(node.service);
+    // The routers of a managed cluster are managed too.
+    const auto whole =
+        std::ranges::find(scenario_.services, scenario_.services[node.service].written_name(),
+                          &ServiceSettings::name);
+    const ManagedPrices* tariff =
+        scenario_.pricing->tariff(static_cast<std::size_t>(whole - scenario_.services.begin()));
     TrafficMeter::Party& party = all[index_of(node.host)];
     // A node that stands for its callers' library has no price, but their traffic has.
     if (pricing.pays_for_hosts() ||
