@@ -315,6 +315,9 @@ void settle_log_flush(Parameters& parameters, Settlement& out) {
   if (*parameters.acks > 0 || parameters.durability != Durability::fsync) {
     out.notes.emplace_back("log_flush_interval has no effect without acks 0 and durability fsync");
     parameters.log_flush_interval.reset();
+  } else if (parameters.shared_storage == true) {
+    out.problems.push_back(
+        {"log_flush_interval", "is not modelled with shared_storage (remove one)"});
   } else if (*parameters.log_flush_interval < 1ms) {
     out.problems.push_back({"log_flush_interval", "is too short (use 1ms or more, or 0s)"});
   }
