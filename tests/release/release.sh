@@ -205,6 +205,8 @@ check_questions() {
     [[ $1 != 717e6c6c ]] || edit "$1/questions/$file" \
       "$with_tails; const db = j.services.db; ${corrected_question[$file]:-}"
     [[ $file != 11.json ]] || edit "$1/questions/$file" "$lost_region"
+    # MariaDB now has a preset of its own.
+    [[ $file != 22.json ]] || edit "$1/questions/$file" 'j.name = j.services.db.preset = "mariadb"'
     expect 0 run "$1/questions/$file" --json --no-reruns
     mv out "$1/written/$file"
     if [[ ! -e asked/$file ]]; then
