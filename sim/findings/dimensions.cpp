@@ -46,7 +46,7 @@ class DimensionList {
   bool share_loss_risk() const {
     return loses_nodes(first_) && !any_run([](const Summary& run) {
              const Service& store = run.services[run.measured.front().name];
-             return run.services.size() > 1 || !(store.size > 1) ||
+             return run.workloads.front().target != store.name || !(store.size > 1) ||
                     store.risk("lost_writes").empty();
            });
   }
@@ -262,7 +262,7 @@ class DimensionList {
     add_risk("lost_writes", "losses", "can lose acknowledged writes", "keeps acknowledged writes");
     if (share_loss_risk() &&
         !any_run([](const Summary& run) { return run.total("lost_writes") > 0; }))
-      add_risk("unreplicated_writes", "losses", "can lose writes with one node",
+      add_risk("unreplicated_writes", "losses", "can lose writes in one crash",
                "replicates a write before it answers");
     add_risk("stale_reads", "staleness", "can serve stale reads", "");
   }
