@@ -65,6 +65,37 @@ class ShortScreens(unittest.TestCase):
         self.assertIn("no full recovery", objectives("raft", "--crash", "region"))
         self.assertNotIn("RTO", objectives("raft", "--crash", "leader"))
 
+    def test_only_an_asynchronous_store_has_writes_at_risk(self):
+        # The farthest replica is half of a round trip of 70 to 75 ms away.
+        words = "--regions 3 --crash region --load 100/s".split()
+        self.assertRegex(unwrapped(output("run", "postgres", *words)),
+                         r"by Patroni.*\(RPO\): none in this run, but about the last [23]\d\.\d ms")
+        self.assertNotIn("at risk", unwrapped(output("run", "postgres:synchronous", *words)))
+
+    def test_a_comparison_has_shared_risks_and_the_outage_of_each_side(self):
+        screen = output("compare", "mysql", "mysql:semisync", "--crash", "leader", "--load", "50/s")
+        self.assertEqual(cells(screen, "can lose acknowledged writes"), ["yes", "yes"])
+        self.assertEqual(cells(screen, "can lose writes in one crash"), ["yes", "no"])
+        screen = output("compare", "postgres", "postgres:synchronous", "--partition", "minority",
+                        "--load", "100/s")
+        self.assertRegex(unwrapped(screen), r"Each of .* outage of [\d. sto]+ in the minority")
+        self.assertRegex(cells(screen, "on the best side")[0], r"[23]\d\.\d s")
+
+    def test_a_queue_grows_by_the_load_above_the_capacity(self):
+        # One thread serves 1,000 requests/s.
+        found = Findings(json.loads(output("run", "redis:work=1ms", "--writes", "0%", "--load",
+                                           "1200/s", "--duration", "3s", "--json")))
+        self.assertAlmostEqual(found["bottleneck"]["queue_growth"], 200, delta=60)
+
+    def test_relapses_are_part_of_one_outage(self):
+        screen = unwrapped(output("run", "mongodb", "--crash", "zone"))
+        self.assertEqual(screen.count("caused an outage"), 1)
+        self.assertNotIn("not found", screen)
+
+    def test_a_lost_consumer_is_missed_when_its_session_expires(self):
+        self.assertRegex(unwrapped(output("run", "kafka", "--crash", "zone")),
+                         r"consumer of billing expired.*\(4\d\.\d s until billing caught up\)")
+
     def test_a_dead_cache_is_not_blamed_for_a_dead_primary(self):
         found = Findings(json.loads(output("run", ROOT / "docs/examples/catalog.json", "--crash",
                                            "zone", "--load", "200/s", "--json")))
