@@ -38,6 +38,9 @@ DEFAULTS = {
              "enable.idempotence=true unclean.leader.election.enable=false "
              "replica.lag.time.max.ms=30000 enable.auto.commit=true",
 }
+# These are also typed alone, since a switch that is off would hide what they do.
+NEED_A_SWITCH = {"appendfsync", "synchronous_node_count", "synchronous_mode_strict",
+                 "rpl_semi_sync_source_wait_for_replica_count"}
 
 
 def run(line: str) -> dict[str, Any]:
@@ -95,7 +98,8 @@ class Meanings(ProgramCase):
         for store, defaults in DEFAULTS.items():
             line = f"{store} --load 5/s --partition minority@3s+35s --duration 45s"
             usual = run(line)["workloads"]
-            for settings in *defaults.split(), " --set ".join(defaults.split()):
+            alone = [each for each in defaults.split() if each.split("=")[0] in NEED_A_SWITCH]
+            for settings in *alone, " --set ".join(defaults.split()):
                 with self.subTest(store=store, settings=settings):
                     self.assertTrue(run(f"{line} --set {settings}")["workloads"] == usual)
 
