@@ -167,8 +167,8 @@ class NoHarm(ProgramCase):
                          ("an even load on 10,000 keys", "removes it"))
 
     def test_the_timers_of_all_causes_are_tried_together(self):
-        """The driver waits 30 s for the dead host, however soon its successor leads."""
-        best = remedies("mysql --crash zone --load 20 --max-runs 5")[0]
+        """The driver waits 11 s for the dead host, however soon its successor leads."""
+        best = remedies("redis --crash zone --load 20 --max-runs 5")[0]
         self.assertRegex(best["change"], "election_timeout_min .* and .*client driver → failover")
 
     def test_the_screen_opens_with_the_remedy_and_states_its_price_once(self):
