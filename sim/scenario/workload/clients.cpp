@@ -177,7 +177,10 @@ void Clients::on_restart(void* clients, std::uint64_t site) {
 
 void Clients::choose_substitutes() {
   for (const auto& client : clients_) {
-    if (client->crashes == 0) continue;
+    const auto is_up = [this](std::size_t site) { return clients_[site]->crashes == 0; };
+    const bool has_moved =
+        !client->substitutes.empty() && std::ranges::all_of(client->substitutes, is_up);
+    if (client->crashes == 0 || has_moved) continue;
     client->substitutes.clear();
     Duration nearest = Duration::max();
     for (std::size_t site = 0; site < clients_.size(); ++site) {
