@@ -20,7 +20,14 @@ std::string override_of(const std::string& name, const Json& value) {
   return name + "=" + (value.is_string() ? value.get<std::string>() : value.dump());
 }
 
+bool names_replication_factor(const std::string& name) {
+  return in_lower_case(name.substr(name.find('.') + 1)) == "rf";
+}
+
 std::string axis_key(const Json& scenario, const std::string& name) {
+  // It has the column of N, even where it counts in each region.
+  if (names_replication_factor(name))
+    return pointer_of(scenario, name.substr(0, name.size() - 2) + "N");
   const Json& workloads = member_at(scenario, {"workloads"});
   if (name == "load" && workloads.is_object() && workloads.size() == 1) {
     const Json& arrivals = member_at(workloads.front(), {"arrivals"});

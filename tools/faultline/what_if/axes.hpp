@@ -21,4 +21,7 @@ std::string override_of(const std::string& name, const Json& value);
 /// The JSON pointer of a name, or "--crash" for an option that has none. Throws BadValue.
 std::string axis_key(const Json& scenario, const std::string& name);
 
+/// Whether the name is "RF", with or without a service before it.
+bool names_replication_factor(const std::string& name);
+
 }  // namespace faultline::what_if

@@ -256,8 +256,7 @@ Incident incident_of(const std::string& option, const std::string& value, const 
     const bool moves = moves_clients(scenario, targets);
     if (moves) crash["clients"] = true;
     return {{{"crash", crash}},
-            "crash of " + names + reader.remark() +
-                (moves ? " (its clients move to the nearest site)" : "")};
+            "crash of " + names + reader.remark() + (moves ? " (its clients move)" : "")};
   }
   if (option == "crash" || option == "pause")
     return {{{option, targets}}, option + " of " + names + reader.remark()};

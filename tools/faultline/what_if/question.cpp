@@ -399,6 +399,14 @@ void Question::add_incident(const Given& option, const Scenario& calm) {
   Json entry = {{"at", span_text(at)}};
   if (lasts) entry["for"] = span_text(length);
   entry.update(incident.entry);
+  // A JSON pointer into a crash finds the plain list of its targets.
+  const auto edits_crash = [](const Given& each) {
+    return each.layer == Layer::incident_setting &&
+           each.name.find("/crash/") != std::string::npos &&
+           list_position(each.name.substr(each.name.rfind('/') + 1));
+  };
+  if (member_at(entry, {"crash"}).is_object() && std::ranges::any_of(given_, edits_crash))
+    entry["crash"] = Json(entry["crash"]["target"]);
   append(list, entry);
   if (is_change && ends) {
     entry = incident_of("change", "load=1x", document_.root(), calm).entry;

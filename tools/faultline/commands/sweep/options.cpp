@@ -59,6 +59,19 @@ std::vector<std::string> overrides_at(std::uint64_t point, const SweepPlan& plan
   return overrides;
 }
 
+/// Whether an axis may mean more than its JSON pointer: RF may count in each region, a setting of a
+/// chain may displace a default, and the shards of a table follow from its partitions.
+bool has_derived_settings(const SweepPlan& plan, const SweepOptions& options) {
+  const auto is_factor = [](const std::string& axis) {
+    return what_if::names_replication_factor(what_if::NamedAxis(axis).name);
+  };
+  if (plan.base().topology.regions.size() > 1 && std::ranges::any_of(options.vary, is_factor))
+    return true;
+  return !what_if::names_file(options.scenario) &&
+         (!what_if::chain_of(options.scenario).empty() ||
+          plan.json().contains(Json::json_pointer("/scenario/services/db/partitions")));
+}
+
 /// Where values at JSON pointers make no scenario, as with crash=1 or load=2k, this writes the
 /// point out as `run` and `plot` would. All such points share one schedule of faults.
 void write_out_points(SweepPlan& plan, const SweepOptions& options, bool quiet) {
@@ -75,17 +88,11 @@ void write_out_points(SweepPlan& plan, const SweepOptions& options, bool quiet) 
       return false;
     }
   };
-  // A setting of a chain may displace a default of its part.
-  const bool is_chain =
-      !what_if::names_file(options.scenario) && !what_if::chain_of(options.scenario).empty();
-  // The shards of a table follow from its partitions and its nodes.
-  const bool is_table =
-      !what_if::names_file(options.scenario) &&
-      plan.json().contains(Json::json_pointer("/scenario/services/db/partitions"));
+  const bool writes_all = has_derived_settings(plan, options);
   std::map<std::uint64_t, what_if::Question> questions;
   double timer = 0;
   for (std::uint64_t point = 1; point <= plan.points(); ++point) {
-    if (!is_chain && !is_table && attempt(point, [&] { plan.scenario(point); })) continue;
+    if (!writes_all && attempt(point, [&] { plan.scenario(point); })) continue;
     attempt(point, [&] {
       what_if::Question question(options.scenario, overrides_at(point, plan, options));
       timer = std::max(timer, question.timer());
