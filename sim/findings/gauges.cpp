@@ -35,10 +35,10 @@ std::string collapse_clause(const Summary& run) {
   const auto limit = run.limit_in(worst.name);
   if (!limit || limit->resource != "cpu") return "";
   const auto& server = run.services[limit->of].phases[worst.name].numbers;
-  const double executed = server("requests") - server("shed") - server("expired");
-  const double wasted = 1 - worst.ok / executed;
   const double time = server("queue_time") + server("service_time");
-  if (!(wasted > 0.25 && worst.served() < 0.75 && time > 0.4 * run.workloads.front().deadline))
+  if (!(server("shed").known() &&
+        worst.goodput < 0.75 * server("request_rate") * (1 - server("shed_ratio")) &&
+        time > 0.4 * run.workloads.front().deadline))
     return "";
   return fmt::format(
       "requests queued beyond their timeout, so {} worked on answers that nobody waited for "

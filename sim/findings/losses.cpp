@@ -121,7 +121,7 @@ struct NoLostWrites {
     found.cause = wording::sentence(risk);
     if (window.writes > 0)
       found.cause +=
-          fmt::format(" At risk: {}/s x {} of lag = {} writes.",
+          fmt::format(" Writes at risk: up to {}/s x {} of lag = {}.",
                       wording::rounded(window.write_rate, 2), wording::duration(window.lag),
                       window.writes < 10 ? fmt::format("{:.2g}", window.writes)
                                          : wording::rounded(window.writes, 2));

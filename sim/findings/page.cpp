@@ -46,7 +46,7 @@ std::string recovery_objectives(const Summary& run) {
   if (stranded > 0)
     lost.push_back(wording::counted(stranded, "write") + " unless the nodes return");
   if (lost.empty() && lag > 0)
-    lost.push_back("none in this run, but about the last " + wording::duration(lag) +
+    lost.push_back("none in this run, but up to the last " + wording::duration(lag) +
                    " of writes were at risk");
   return fmt::format("Recovery time (RTO): {}. Data lost (RPO): {}.",
                      std::isinf(time)
@@ -116,6 +116,14 @@ std::string settings_text(const std::vector<summary::DifferingSetting>& settings
   return fmt::format("Settings that differ: {}.", fmt::join(all, ", "));
 }
 
+/// Whether a single run had to detect a failure, which takes a time that depends on the seed.
+bool waited_for_a_timer(const Summary& run) {
+  return !run.trials.known() &&
+         std::ranges::any_of(run.diagnosis.episodes, [](const Episode& each) {
+           return std::ranges::count(each.reasons, "detection", &summary::Cause::reason) > 0;
+         });
+}
+
 Table settings_table(const std::vector<summary::DifferingSetting>& settings, const Names& names) {
   Table table{"settings", "what differs", names};
   for (const auto& [path, values] : settings) {
@@ -174,7 +182,8 @@ Page page_of_comparison(const ComparedRuns& runs, const std::vector<PageSetup>& 
   // Different systems differ in too many settings for a short screen.
   constexpr std::size_t three_lines = 280;
   const bool models_differ = std::ranges::any_of(settings, [](const auto& each) {
-    return each.setting.ends_with(".model") || each.setting.ends_with(".target") ||
+    return each.setting.ends_with(".model") || each.setting.ends_with(".preset") ||
+           each.setting.ends_with(".target") ||
            each.setting.find(".endpoints.") != std::string::npos;
   });
   if (const std::string text = settings_text(settings, runs[0].summary);
@@ -189,6 +198,8 @@ Page page_of_comparison(const ComparedRuns& runs, const std::vector<PageSetup>& 
   } else if (!settings.empty()) {
     page.remarks.push_back(text);
   }
+  if (std::ranges::all_of(runs, waited_for_a_timer, &ComparedRun::summary))
+    page.remarks.insert(page.remarks.begin(), "The length of a failover varies from run to run.");
   if (with_details) {
     page.details = side_by_side(runs);
     if (!settings.empty())

@@ -44,7 +44,7 @@ std::string episode_cause(const Summary& run, const Summary& best,
                          wording::rounded(more->factor, 2));
     if (const auto& limit = each->limit) {
       const auto load = [&](const Summary& of) {
-        return of.services[limit->of].phases[metric.phase].requests /
+        return of.services[limit->of].phases[metric.phase].request_rate /
                of.workloads[metric.of].phases[metric.phase].operations;
       };
       const double times = load(run) / load(best);

@@ -120,12 +120,12 @@ std::string blocked_shards_text(const Episode& episode, const std::string& affec
   const bool is_partial = affected.empty() && !shards.without_leader &&
                           episode.reasons.size() > 1 && episode.is(SymptomKind::errors) &&
                           shards.blocked == shards.of && episode.symptom.value < 0.85;
+  if (is_partial) return "";  // Every shard went on serving some requests.
   return fmt::format(
       "{} {}, so {} of keys were unavailable{}{}. {}", some,
       shards.without_leader ? "had no leader" : "could not serve", whole_percent(shards.keys),
       affected.empty() || affected[0] == ' ' ? affected : " for " + affected,
-      is_partial ? " for part of that time"
-      : affected.empty() && !shards.without_leader && episode.trigger.kind == "partition"
+      affected.empty() && !shards.without_leader && episode.trigger.kind == "partition"
           ? " to some clients"
           : "",
       shards.requests.known()

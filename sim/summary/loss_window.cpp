@@ -15,6 +15,11 @@ LossWindow loss_window(const Summary& run, const Service& store) {
     for (const char* kind : {"put", "insert", "read_modify_write"})
       rate += sent.goodput * sent.kinds[kind].ok.value_or(0) / sent.ok;
   }
+  // Without a leader, each region or else each node takes its own share of the writes.
+  if (!usual("replication_lag_mean").known()) {
+    const auto regions = static_cast<double>(run.workloads.front().all().regions.size());
+    rate /= regions > 1 ? regions : store.size.value_or(1);
+  }
   return rate > 0 ? LossWindow{lag, rate, lag * rate} : LossWindow{lag, {}, {}};
 }
 

@@ -276,10 +276,10 @@ void derive(Parameters& parameters, const Members& members, Settlement& out) {
   const std::string because = latency ? "else: latency" : "else: consistency";
   const auto needed = static_cast<std::int64_t>(members.majority_acks());
   if (!parameters.replication) {
-    const bool is_asynchronous = parameters.acks
-                                     ? parameters.of_preset && parameters.acks->keyword.empty() &&
-                                           parameters.acks->number == 0
-                                     : latency;
+    const bool waits_for_none =
+        parameters.acks && parameters.acks->keyword.empty() && parameters.acks->number == 0;
+    const bool is_asynchronous =
+        latency && (!parameters.acks || (parameters.of_preset && waits_for_none));
     parameters.replication =
         is_asynchronous ? Replication::asynchronous : Replication::semi_synchronous;
     out.notes.push_back("replication: " + std::string(name_of(*parameters.replication)));
@@ -492,7 +492,10 @@ void explain_anomalies(const Parameters& parameters, std::int64_t followers, Set
   }
   if (parameters.log_flush_interval &&
       (followers == 0 || parameters.log_sync == LogSync::before_shipping)) {
-    out.lost_because = "a write is acknowledged before its log is flushed (log_flush_interval)";
+    out.lost_because =
+        followers == 0 ? "a write is acknowledged before its log is flushed (log_flush_interval)"
+                       : "a write waits for no follower and for no flush of its log (acks, "
+                         "log_flush_interval)";
     return;
   }
   if (followers == 0 || parameters.shared_storage == true) return;

@@ -62,14 +62,11 @@ void expand_per_region(NodeCount& replicas, const ServiceView& service, Settleme
   CountsByRegion counts;
   for (const std::uint32_t region : regions_of_nodes(service))
     ++counts[name_of_region(service, region)];
-  const auto limit =
-      static_cast<std::int64_t>(std::max<std::size_t>(1, Targets::most / counts.size()));
   replicas.number = 0;
-  for (auto& [name, count] : counts) {
-    count = std::min<std::int64_t>(
-        {count, wanted, limit, static_cast<std::int64_t>(Targets::most) - replicas.number});
-    replicas.number += count;
-  }
+  for (auto& [name, count] : counts)
+    replicas.number += count = std::min<std::int64_t>(count, wanted);
+  for (; std::cmp_greater(replicas.number, Targets::most); --replicas.number)
+    --std::ranges::max_element(counts, {}, [](const auto& each) { return each.second; })->second;
   if (replicas.number < wanted * std::ssize(counts)) {
     out.notes.push_back(
         fmt::format("{} replicas in each region do not fit, so there are {} in all (one to a node, "

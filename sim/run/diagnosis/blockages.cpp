@@ -152,7 +152,8 @@ bool repeat_delay(const Run& run, const Episode& episode, std::span<const Blocke
   return episode.delay && std::ranges::all_of(blocked, [&](const BlockedAttempt& each) {
            const Charge& charge = episode.delay->charge;
            return each.is_misdirected && each.obstacle.setting.empty() &&
-                  each.parent != RequestSpan::root && charge.kind == Charge::Kind::unreachable &&
+                  (each.parent != RequestSpan::root || !episode.changes.empty()) &&
+                  charge.kind == Charge::Kind::unreachable &&
                   charge.resource.of == run.recorder().service_of(each.peer);
          });
 }

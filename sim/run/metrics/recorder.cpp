@@ -374,11 +374,14 @@ void Recorder::start_lag_samplers() {
   const Phase& phase = phases_[phase_];
   const Duration max_step = std::min((phases_.back().to - phases_.front().from) / samples_per_run,
                                      (phase.to - phase.from) / samples_per_phase);
-  // A round step would meet a periodic flush at the same point of every cycle. The golden ratio
-  // spreads the samples over the cycle.
-  const Duration step = max_step / 987 * 610;
   for (std::size_t i = 0; i < services_.size(); ++i) {
     const Service::Settings& settings = services_[i]->settings();
+    // A round step would meet a periodic flush at the same point of every cycle. The golden ratio
+    // spreads the samples over the cycle.
+    const bool flushes = settings.model->parameters().find("log_flush_interval") != nullptr &&
+                         !std::holds_alternative<std::monostate>(settings.model->parameters().read(
+                             settings.parameters.get(), "log_flush_interval"));
+    const Duration step = flushes ? max_step / 987 * 610 : max_step;
     if (services_[i]->has_gauges() && has_replicas(*settings.model, settings.parameters.get()))
       lags_[i].start(phase.to, step);
   }

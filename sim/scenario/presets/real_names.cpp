@@ -140,7 +140,8 @@ std::string why_no_effect(const std::string& name, const Json& settings) {
 bool replicates_per_region(const Json& scenario, const Json& service) {
   const Preset* const preset = preset_of_service(service);
   const Json::json_pointer regions("/topology/regions");
-  return preset != nullptr && scenario.contains(regions) && scenario.at(regions).size() > 1 &&
+  return preset != nullptr && service.value("sloppy", Json()) != true &&
+         scenario.contains(regions) && scenario.at(regions).size() > 1 &&
          std::ranges::any_of(preset->defaults, [](const PresetDefault& each) {
            return each.value.contains("per_region");
          });

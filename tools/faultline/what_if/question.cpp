@@ -112,6 +112,9 @@ void Question::parse(const std::vector<std::string>& overrides) {
     for (const std::string& each : link ? link->settings : settings_in(word_)) add(each, true);
   }
   for (const std::string& each : overrides) add(each, false);
+  // A sloppy quorum decides what RF counts.
+  std::ranges::stable_partition(given_,
+                                [](const Given& each) { return each.name.ends_with("sloppy"); });
   // A pattern and sequential keys turn the puts of --writes into other kinds.
   std::ranges::stable_partition(given_, [](const Given& each) { return each.name == "pattern"; });
   std::ranges::stable_partition(given_, [](const Given& each) { return each.name == "writes"; });
@@ -399,14 +402,6 @@ void Question::add_incident(const Given& option, const Scenario& calm) {
   Json entry = {{"at", span_text(at)}};
   if (lasts) entry["for"] = span_text(length);
   entry.update(incident.entry);
-  // A JSON pointer into a crash finds the plain list of its targets.
-  const auto edits_crash = [](const Given& each) {
-    return each.layer == Layer::incident_setting &&
-           each.name.find("/crash/") != std::string::npos &&
-           list_position(each.name.substr(each.name.rfind('/') + 1));
-  };
-  if (member_at(entry, {"crash"}).is_object() && std::ranges::any_of(given_, edits_crash))
-    entry["crash"] = Json(entry["crash"]["target"]);
   append(list, entry);
   if (is_change && ends) {
     entry = incident_of("change", "load=1x", document_.root(), calm).entry;
@@ -456,7 +451,15 @@ void Question::finish(double timer, const std::optional<std::uint64_t>& seed) {
     return is_one_of(each.name, {"crash", "partition", "pause"}) &&
            !each.value.starts_with("follower-minority");
   };
-  if (!is_resumed_ && !names_file(word_) && std::ranges::any_of(given_, stops_nodes))
+  // With shards, these would mean a whole host, or the partitions of each shard.
+  const auto needs_one_group = [](const Given& each) {
+    const std::string target = each.value.substr(0, each.value.find_first_of("@+:"));
+    return each.name.ends_with("hosts") ||
+           (each.layer == Layer::incident && (list_position(target.substr(target.rfind('/') + 1)) ||
+                                              target.find("partitions=") != std::string::npos));
+  };
+  if (!is_resumed_ && !names_file(word_) && std::ranges::any_of(given_, stops_nodes) &&
+      std::ranges::none_of(given_, needs_one_group))
     shard_partitions(document_, unsharded);
   const Scenario calm = read();
   const std::vector<std::string> setup = setup_of(calm, false, !chain_.empty());
@@ -473,7 +476,16 @@ void Question::finish(double timer, const std::optional<std::uint64_t>& seed) {
   double duration = seconds(calm.duration);
   if (has(Layer::incident)) {
     apply(Layer::incident, [&](const Given& each) { add_incident(each, unsharded); });
-    apply(Layer::incident_setting, [&](const Given& each) { set_value(each); });
+    apply(Layer::incident_setting, [&](Given each) {
+      // A position in the crash of a site is one in the list of its targets.
+      const std::size_t last = each.name.rfind('/');
+      const std::string targets = each.name.substr(0, last) + "/target";
+      const std::string step = each.name.substr(last + 1);
+      if ((step == "-" || list_position(step)) && steps_of(targets) &&
+          document_.root().contains(Json::json_pointer(targets)))
+        each.name = targets + "/" + step;
+      set_value(each);
+    });
     if (!options_.contains("/duration") && end_ > duration)
       document_.set("/duration", span_text(end_));
     duration = seconds(read().duration);

@@ -77,9 +77,12 @@ class Durability(ProgramCase):
 
     def test_a_flush_before_the_answer_or_a_clean_stop_loses_nothing(self) -> None:
         for line in ("postgres:synchronous_commit=local --crash leader@1s+1s",
-                     "mongodb:w=1,j=true --crash leader@1s+1s",
-                     "postgres:synchronous_commit=off --change synchronous_commit=on@1s"):
+                     "mongodb:w=1,j=true --crash leader@1s+1s"):
             self.assertEqual(lost(f"{line} --nodes 1 --writes 100% --duration 4s"), 0, line)
+        restarted = run("postgres:synchronous_commit=off --change synchronous_commit=on@1s "
+                        "--nodes 1 --writes 100% --duration 25s")
+        self.assertLess(restarted["workloads"]["clients"]["phases"]["all"]["availability"], 1)
+        self.assertEqual(restarted["services"]["db"]["phases"]["all"]["lost_writes"], 0)
 
     def test_asynchronous_commit_guarantees_nothing(self) -> None:
         db = run("postgres:synchronous_commit=off --nodes 1 --duration 1s")["services"]["db"]
@@ -124,7 +127,7 @@ class Meanings(ProgramCase):
                                    "--load 50/s --duration 10s")["availability"], 0.99)
         for line, total in (("cassandra:RF=2", 4), ("scylladb:replication_factor=5", 10),
                             ("cassandra:RF=3 --nodes 4", 4), ("cassandra:N=3", 3),
-                            ("quorum:RF=3", 3)):
+                            ("quorum:RF=3", 3), ("cassandra:RF=3,sloppy=true", 3)):
             notes = output("validate", *line.split(), "--regions", "2", "--set", "CL=ONE")
             self.assertIn(f"ONE is 1 of {total} replicas", notes, line)
 
@@ -132,6 +135,8 @@ class Meanings(ProgramCase):
         for axis in "RF=1,3", "CL=ONE,ALL":
             call(*f"sweep cassandra --regions 2 --vary {axis} --load 10/s --duration 2s --trials 2 "
                   f"--out {axis[:2]} --no-report".split())
+        self.assertIn("replicas", output("query", "RF", "--csv", "SELECT * FROM points"))
+        self.assertIn("per_region", Path("RF/plan.json").read_text())
 
     def test_a_majority_read_shows_only_what_a_majority_has(self) -> None:
         # The third of the clients that is in the primary's region reads before any secondary has
