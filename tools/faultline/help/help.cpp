@@ -25,7 +25,7 @@ constexpr const char* first_questions =
     "    faultline run lb+app+redis+postgres --load 2x --crash redis\n"
     "    faultline compare lb:round_robin+app lb:least_connections+app --slow app/0\n"
     "    faultline plot quorum:ap --x R=1..3 --series W=1..3 --y stale_reads\n"
-    "  faultline run --help lists the parts of a chain, their settings and the faults.\n";
+    "    (faultline run --help lists the parts of a chain, their settings and the faults)\n";
 
 OptionHelp help_of_option(const CLI::Option& option) {
   OptionHelp help;

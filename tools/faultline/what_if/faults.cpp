@@ -69,12 +69,10 @@ class IncidentReader {
     std::size_t followers = 0;
     std::istringstream words(list + ",");
     for (std::string word; std::getline(words, word, ',');) {
-      if (!is_one_of(in_lower_case(word), {"consumer", "broker"}))
-        word = with_service_name(written_, word);
       if (word.find_first_of("/@") != std::string::npos ||
           written_["services"].contains(word.substr(0, word.find('.'))) ||
           std::ranges::count(scenario_.topology.regions, word) > 0) {
-        found.push_back(word);
+        found.push_back(with_service_name(written_, word));
         continue;
       }
       word = in_lower_case(word);
@@ -107,6 +105,8 @@ class IncidentReader {
         const std::size_t node = is_one_of(word, {"leader", "primary", "master"}) ? 0 : ++followers;
         found.push_back(lacks_role ? store.node_name(node) : store.name + role);
         has_replaced_role_ |= lacks_role;
+      } else if (const std::string meant = service_meant(written_, word); !meant.empty()) {
+        found.push_back(meant);
       } else {
         Targets names{scenario_.services.front().node_name(0)};
         for (const auto& each : written_["services"].items()) names.push_back(each.key());
