@@ -35,10 +35,11 @@ std::string collapse_clause(const Summary& run) {
   const auto limit = run.limit_in(worst.name);
   if (!limit || limit->resource != "cpu") return "";
   const auto& server = run.services[limit->of].phases[worst.name].numbers;
+  // The slowest success shows about where the timeout lies.
   const double time = server("queue_time") + server("service_time");
   if (!(server("shed").known() &&
         worst.goodput < 0.75 * server("request_rate") * (1 - server("shed_ratio")) &&
-        time > 0.4 * run.workloads.front().deadline))
+        time > 0.4 * worst.latency.max.value_or(0)))
     return "";
   return fmt::format(
       "requests queued beyond their timeout, so {} worked on answers that nobody waited for "

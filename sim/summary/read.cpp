@@ -116,8 +116,9 @@ void add_extent(Episode& episode, const Workload& workload) {
   const Symptom& symptom = episode.symptom;
   if (!(symptom.outage > 0)) {
     for (const OutageGroup& each : workload.outages) {
-      if (each.kind.empty() && each.longest > symptom.full_outage + 1 &&
-          each.longest_from < episode.to && each.longest_from + each.longest > episode.from)
+      if (each.kind.empty() && !each.place().empty() && symptom.value < 0.9 &&
+          each.longest > symptom.full_outage + 1 && each.longest_from < episode.to &&
+          each.longest_from + each.longest > episode.from)
         episode.outage_elsewhere = std::fmax(episode.outage_elsewhere, each.longest);
     }
     return;

@@ -57,6 +57,7 @@ class OneNode final : public ClientLibrary {
     const bool by_sentinel = settings_.discovery == LibrarySettings::Discovery::sentinel;
     Connection* last_resort = nullptr;  // libpq's prefer-standby, redis-py's slave_for
     std::vector<Connection*> hosts;
+    hosts.reserve(connections_.size());
     for (Connection& host : connections_) hosts.push_back(&host);
     const auto is_allowed = [this](const Connection* host) {
       return !denied_.contains(host->node);
