@@ -69,7 +69,7 @@ class ShortScreens(unittest.TestCase):
         # The farthest replica is half of a round trip of 70 to 75 ms away.
         words = "--regions 3 --crash region --load 100/s".split()
         self.assertRegex(unwrapped(output("run", "postgres", *words)),
-                         r"by Patroni.*\(RPO\): none in this run, but about the last [23]\d\.\d ms")
+                         r"by Patroni.*\(RPO\): none in this run, but up to the last [23]\d\.\d ms")
         self.assertNotIn("at risk", unwrapped(output("run", "postgres:synchronous", *words)))
 
     def test_a_comparison_has_shared_risks_and_the_outage_of_each_side(self):
