@@ -17,17 +17,19 @@ namespace {
 
 std::string name_in(const std::string& text) { return text.substr(0, text.find_first_of(":,+")); }
 
+/// Whether a "+" between these texts joins two parts. Otherwise it belongs to a value.
+bool joins_parts(const std::string& before, const std::string& after) {
+  const std::size_t equals = before.rfind('=');
+  if (equals == std::string::npos) return true;
+  const std::string name = name_in(after);
+  const bool is_word = !after.empty() && name.find_first_of("0123456789(") == std::string::npos;
+  return (is_word && finite_number(before.substr(equals + 1))) || find_part(name);
+}
+
 std::vector<std::string> split_parts(const std::string& word) {
   std::vector<std::string> parts(1);
   for (std::size_t i = 0; i < word.size(); ++i) {
-    const bool is_in_value = parts.back().find('=') != std::string::npos;
-    const bool ends_number =
-        finite_number(parts.back().substr(parts.back().rfind('=') + 1)).has_value();
-    const bool is_word =
-        i + 1 < word.size() &&
-        name_in(word.substr(i + 1)).find_first_of("0123456789(") == std::string::npos;
-    if (word[i] == '+' &&
-        (!is_in_value || (ends_number && is_word) || find_part(name_in(word.substr(i + 1)))))
+    if (word[i] == '+' && joins_parts(parts.back(), word.substr(i + 1)))
       parts.emplace_back();
     else
       parts.back() += word[i];

@@ -125,14 +125,16 @@ std::string advice_for(const Json& scenario, const std::string& name,
   return fmt::format("{}; faultline models NAME lists all", fmt::join(lists, "; "));
 }
 
-/// Once, although a plot opens its store for every point.
 void announce_alias(const OtherStore& store) {
-  static std::set<std::string> announced;
-  if (!store.alias_of.empty() && announced.insert(store.message).second)
-    console().warn(store.message);
+  if (!store.alias_of.empty()) warn_once(store.message);
 }
 
 }  // namespace
+
+void warn_once(const std::string& warning) {
+  static std::set<std::string> given;
+  if (given.insert(warning).second) console().warn(warning);
+}
 
 std::string store_meant(const std::string& word) {
   const std::string name = word.substr(0, word.find(':'));
@@ -243,8 +245,7 @@ std::string pointer_of(const Json& scenario, const std::string& name) {
     // The wiring of a chain turns it into steps.
     if (is_chain && service.contains("endpoints")) keys.emplace("work", "work");
     search(owner + ".", pointer_to("/services", owner), keys);
-    if (const auto part = part_of(service); is_chain && part && part->is_main(name))
-      preferred.push_back(owner);
+    if (is_chain && part_of(service).value_or(Part()).is_main(name)) preferred.push_back(owner);
   }
   if (const std::string own =
           (preferred.size() == 1 ? preferred[0] : namesake(scenario)) + "." + name;

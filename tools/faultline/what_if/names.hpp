@@ -10,7 +10,10 @@
 
 namespace faultline::what_if {
 
-/// "mysql:semisync" for "MariaDB:semisync", which it tells the user. An unknown name stays. Throws
+/// Gives each warning once, although a command may open a scenario for every point.
+void warn_once(const std::string& warning);
+
+/// "mysql:semisync" for "Percona:semisync", which it tells the user. An unknown name stays. Throws
 /// BadInput for a well-known store that cannot be simulated.
 std::string store_meant(const std::string& word);
 /// Tells the user what the aliases among the presets of a file stand for.

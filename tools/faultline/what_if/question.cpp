@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <cstring>
 #include <filesystem>
-#include <set>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -20,7 +19,6 @@
 #include "sim/summary/look_up.hpp"
 
 #include "tools/faultline/commands/starters.hpp"
-#include "tools/faultline/terminal/console.hpp"
 #include "tools/faultline/what_if/faults.hpp"
 #include "tools/faultline/what_if/names.hpp"
 #include "tools/faultline/what_if/setup.hpp"
@@ -282,10 +280,7 @@ bool Question::warn_if_no_effect(const std::string& pointer, const Given& settin
   settings[place.back()] = setting.value;
   const std::string why = why_no_effect(place.back(), settings);
   if (why.empty()) return false;
-  // A command opens a question several times.
-  static std::set<std::string> warned;
-  const std::string warning = fmt::format("{} has no effect {}.", setting.option, why);
-  if (warned.insert(warning).second) console().warn(warning);
+  warn_once(fmt::format("{} has no effect {}.", setting.option, why));
   return true;
 }
 
@@ -446,6 +441,7 @@ void Question::finish(double timer, const std::optional<std::uint64_t>& seed) {
   if (!is_resumed_ && !names_file(word_)) spread_over_zones(document_, read());
   // Faults name the nodes and sites of a store as it was typed, whatever shards it gets here.
   const Scenario unsharded = read();
+  const Json as_typed = document_.root();
   const auto stops_nodes = [](const Given& each) {
     // With several leaders, no zone has only followers.
     return is_one_of(each.name, {"crash", "partition", "pause"}) &&
@@ -461,7 +457,7 @@ void Question::finish(double timer, const std::optional<std::uint64_t>& seed) {
   if (!is_resumed_ && !names_file(word_) && std::ranges::any_of(given_, stops_nodes) &&
       std::ranges::none_of(given_, needs_one_group))
     shard_partitions(document_, unsharded);
-  const Scenario calm = read();
+  const Scenario calm = document_.root() == as_typed ? unsharded : read();
   const std::vector<std::string> setup = setup_of(calm, false, !chain_.empty());
   assumptions_.insert(assumptions_.begin(), setup.begin(), setup.end());
   setup_phrases_ = setup.size();
