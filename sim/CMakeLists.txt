@@ -53,4 +53,4 @@ faultline_library(experiment COLD SOURCES experiment/*/*.cpp experiment/*/*/*.cp
 faultline_split_unit(faultline_experiment
                      "sim/experiment/(cap|capacity|explain|resilience|stores)/")
 
-faultline_library(findings COLD SOURCES findings/*.cpp LINKS faultline_experiment)
+faultline_library(findings COLD SOURCES findings/*.cpp findings/*/*.cpp LINKS faultline_experiment)

@@ -45,15 +45,6 @@ class RingData final : public ScenarioRules {
   }
 };
 
-/// Consul's leader checks its lease on a timer, and not before each read.
-class ConsulReads final : public ScenarioRules {
- public:
-  void before_settle(const ScenarioDraft&, ServiceSettings& service) const override {
-    if (service.preset == "consul")
-      static_cast<raft::Parameters*>(service.parameters.get())->promises_lease_reads = false;
-  }
-};
-
 /// A real system has a leader and data before the run. A plain model has data if it has a row_size.
 class InitialStates final : public ScenarioRules {
  public:
@@ -105,7 +96,6 @@ void register_replication(Registry& registry) {
   registry.add_model<OnEngine<raft::Raft>>();
   registry.add_rules<leader_follower::FailoverRules>();
   registry.add_rules<raft::LearnerRules>();
-  registry.add_rules<ConsulReads>();
   registry.add_rules<InitialStates>();
   registry.add_rules<RingData>();
   registry.add_rules<RingScaling>();

@@ -170,8 +170,8 @@ Verdicts verdicts_of(const Summary& run) {
     if (all.caveat.empty()) all.caveat = store.risk("stale_reads");
     if (all.caveat.empty() && store.risks && !store.risks->empty())
       all.caveat = "a fault can lose acknowledged writes";
-    all.promised &=
-        all.caveat.empty() && store.claims.partition != "A" && store.claims.otherwise != "L";
+    all.promised &= all.caveat.empty() && store.not_guaranteed.empty() &&
+                    store.claims.partition != "A" && store.claims.otherwise != "L";
     all.guaranteed &= check->guaranteed;
   }
   if (!all.violating.empty()) all.dirty_reads = run.services[all.violating[0]].dirty_reads;

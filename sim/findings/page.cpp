@@ -5,7 +5,7 @@
 
 #include <fmt/ranges.h>
 
-#include "sim/findings/comparison.hpp"
+#include "sim/findings/comparison/comparison.hpp"
 #include "sim/findings/page_parts.hpp"
 #include "sim/findings/topics.hpp"
 #include "sim/summary/loss_window.hpp"

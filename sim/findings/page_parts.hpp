@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/findings/dimensions.hpp"
+#include "sim/findings/comparison/dimensions.hpp"
 #include "sim/findings/page.hpp"
 
 namespace faultline::findings {

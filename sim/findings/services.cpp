@@ -88,12 +88,17 @@ struct RatioFell {
 
 /// A ratio that is lowest long after faults of other services may never have been steady.
 bool may_have_drifted(const Summary& run, const Service& cache, const std::string& lowest_phase) {
+  const auto is_of_another = [&](const std::string& target) {
+    const std::string owner = summary::Fault::owner_of(target);
+    return run.services.contains(owner) && owner != cache.name;
+  };
+  const auto is_unrelated = [&](const summary::Fault& fault) {
+    return !wording::is_change(fault.kind) && fault.to < run.duration &&
+           is_of_another(fault.first_target()) &&
+           (fault.targets.empty() || std::ranges::all_of(fault.targets[0], is_of_another));
+  };
   return !run.phases.empty() && lowest_phase == run.phases.back().name &&
-         std::ranges::all_of(run.faults, [&](const summary::Fault& fault) {
-           const std::string target = fault.first_owner();
-           return !wording::is_change(fault.kind) && run.services.contains(target) &&
-                  target != cache.name && fault.to < run.duration;
-         });
+         std::ranges::all_of(run.faults, is_unrelated);
 }
 
 std::optional<Finding> ratio_finding(const Summary& run, const std::string& metric) {

@@ -92,10 +92,11 @@ struct Fault {
   FAULTLINE_FIELDS(label, fault, kind, what, targets, services, hosts, from, to)
 
   std::string first_target() const;
-  /// The service or region in that name.
-  std::string first_owner() const {
-    return first_target().substr(0, first_target().find_first_of("./"));
+  /// The service or region in the name of a target.
+  static std::string owner_of(const std::string& target) {
+    return target.substr(0, target.find_first_of("./"));
   }
+  std::string first_owner() const { return owner_of(first_target()); }
 };
 
 /// Its `kind` is empty if nothing set the episode off, and may be "start" or "surge".

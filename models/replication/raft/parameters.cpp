@@ -271,13 +271,10 @@ void Raft::settle(Parameters& parameters, const ServiceView& service, Settlement
 }
 
 /// Raft gives up availability before consistency; but who reads the past gives up the present.
-Claims Raft::claims(const Parameters& parameters, const ServiceView& service) {
+Claims Raft::claims(const Parameters& parameters, const ServiceView&) {
   Claims claims{.is_proven = true};
   if (parameters.read_age > Duration::zero() || parameters.reads == Reads::serializable) {
     claims.otherwise = Claims::Else::latency;
-  } else if (parameters.reads == Reads::lease && !parameters.promises_lease_reads &&
-             service.nodes.size() > 1) {
-    claims.caveat = "a leader that has just been replaced can serve stale reads (reads)";
   }
   return claims;
 }

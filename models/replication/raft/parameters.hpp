@@ -93,7 +93,6 @@ struct Parameters : replication::ServerLimits {
   std::vector<Transfer> transfers;                ///< ascending in time
   replication::PlaceNames places;
   replication::InitialState initial;
-  bool promises_lease_reads = true;  ///< the real system calls reads under a lease linearizable
 
   Flaw flaw = Flaw::none;
 

@@ -4,8 +4,9 @@
 
 namespace faultline::batch_job {
 
+/// The order decides which reader a new task gets, and clear() does not define it.
 void BatchJob::cancel_tasks() {
-  executions_.clear();
+  while (!executions_.empty()) executions_.erase(std::prev(executions_.end()));
   report_slots();
   hold_cores(false);
 }

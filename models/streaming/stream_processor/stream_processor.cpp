@@ -16,6 +16,12 @@ void StreamProcessor::start() {
 
 void StreamProcessor::elected() { manager_ = std::make_unique<JobManager>(*this, parameters_); }
 
+/// The order decides which reader a new pipeline gets, and clear() alone does not define it.
+void StreamProcessor::cancel_tasks() {
+  for (auto& pipeline : pipelines_) pipeline.reset();
+  pipelines_.clear();
+}
+
 void StreamProcessor::on(EndpointId from, const JobStatus& status) {
   if (status.attempt < attempt_) return;
   if (status.attempt > attempt_) {

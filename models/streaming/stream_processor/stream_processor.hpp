@@ -53,7 +53,7 @@ class StreamProcessor final : public streaming::JobNode {
   void elected() override;
   void deposed() override { manager_.reset(); }
   void members_changed() override { manager_->members_changed(); }
-  void cancel_tasks() override { pipelines_.clear(); }
+  void cancel_tasks() override;
 
   void deploy(const Plan& plan);
   void acknowledge();

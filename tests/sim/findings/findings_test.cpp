@@ -4,7 +4,7 @@
 #include <doctest/doctest.h>
 #include <fmt/format.h>
 
-#include "sim/findings/comparison.hpp"
+#include "sim/findings/comparison/comparison.hpp"
 #include "sim/summary/read.hpp"
 
 #include "tests/sim/run/whole_run.hpp"

@@ -5,7 +5,7 @@
 #include <doctest/doctest.h>
 
 #include "sim/experiment/trials/merging.hpp"
-#include "sim/findings/comparison.hpp"
+#include "sim/findings/comparison/comparison.hpp"
 #include "sim/findings/topics.hpp"
 #include "sim/summary/read.hpp"
 

@@ -1,7 +1,7 @@
 // Why a compared run is worse than another in one dimension.
 #include <algorithm>
 
-#include "sim/findings/dimensions.hpp"
+#include "sim/findings/comparison/dimensions.hpp"
 #include "sim/findings/topics.hpp"
 #include "sim/scenario/fault/phase_names.hpp"
 
@@ -29,12 +29,15 @@ summary::Keyed<double> affected_by_cause(const Summary& run,
 /// Of the first episode of that kind that hit enough requests to explain the metric. A cause that
 /// `best` suffers as much explains no difference.
 std::string episode_cause(const Summary& run, const Summary& best,
-                          const summary::ComparedMetric& metric, bool failures) {
+                          const summary::ComparedMetric& metric, std::string_view topic) {
+  const bool failures = topic != "latency";
   const double min_share = failures ? 0.001 : (metric.path.ends_with("p99") ? 0.005 : 0.25);
   const auto shared = &best == &run ? summary::Keyed<double>() : affected_by_cause(best, metric);
   const auto excess = [&](const summary::Cause& cause) {
-    const double more = cause.affected - shared(cause.reason);
-    return std::pair(more > 0 && cause.share >= large_share, more);
+    return cause.affected - shared(cause.reason);
+  };
+  const auto weight = [&](const summary::Cause& cause) {
+    return std::pair(excess(cause) > 0 && cause.share >= large_share, excess(cause));
   };
   for (const Episode* each : run.episodes_in(metric.phase)) {
     const bool fails = each->is(SymptomKind::errors) || each->symptom.outage > 0;
@@ -42,7 +45,14 @@ std::string episode_cause(const Summary& run, const Summary& best,
         each->symptom.affected <
             min_share * run.workloads[metric.of].phases[metric.phase].operations)
       continue;
-    const auto main = std::ranges::max_element(causes_in(*each), {}, excess);
+    if (topic == "availability" && !run.trials.known() && !each->causes.empty()) {
+      const summary::Cause& most = *std::ranges::max_element(each->causes, {}, excess);
+      double gap = 0;
+      for (const summary::Cause& cause : each->causes) gap += std::max(0.0, excess(cause));
+      if (most.share < large_share && excess(most) > gap / 2 && !most.text.empty())
+        return "most of the difference may be chance, as " + with_setting(most);
+    }
+    const auto main = std::ranges::max_element(causes_in(*each), {}, weight);
     const auto is_filled = [](const Episode* other) { return other->filled.has_value(); };
     if (const auto& pool = each->filled;
         pool && !each->limit && std::ranges::none_of(best.episodes_in(metric.phase), is_filled))
@@ -70,45 +80,26 @@ std::string episode_cause(const Summary& run, const Summary& best,
   return "";
 }
 
-/// A small cause, such as one stage of a failover, if it has most of a difference in availability.
-std::string chance_cause(const Summary& run, const Summary& best,
-                         const summary::ComparedMetric& metric) {
-  if (run.trials.known()) return "";
-  const auto shared = affected_by_cause(best, metric);
-  const auto excess = [&](const summary::Cause& each) {
-    return each.affected - shared(each.reason);
-  };
-  for (const Episode* each : run.episodes_in(metric.phase)) {
-    if (each->of != metric.of || each->causes.empty()) continue;
-    const summary::Cause& main = *std::ranges::max_element(each->causes, {}, excess);
-    double gap = 0;
-    for (const summary::Cause& cause : each->causes) gap += std::max(0.0, excess(cause));
-    if (main.share >= large_share || excess(main) <= gap / 2 || main.text.empty()) return "";
-    return "most of the difference may be chance, as " + with_setting(main);
-  }
-  return "";
+double time_in(const Workload::Path& path, const std::string& service,
+               Measured Workload::Hop::*part = &Workload::Hop::work) {
+  const auto hop = std::ranges::find(path.hops, service, &Workload::Hop::service);
+  return hop == path.hops.end() ? 0 : ((*hop).*part).value;
 }
 
 /// The part of a request's path that has most of the difference. A part that exceeds the `gap` in
 /// the metric by far is that of other requests, or is made up for elsewhere.
 std::string slower_hop(const Workload::Path& slow, const Workload::Path& fast, double gap) {
   for (const Workload::Hop& hop : slow.hops) {
-    const auto other = std::ranges::find(fast.hops, hop.service, &Workload::Hop::service);
     for (const auto& [part, place] : {std::pair(&Workload::Hop::queue, "queueing for "),
                                       std::pair(&Workload::Hop::network, "on the network to "),
                                       std::pair(&Workload::Hop::work, "in ")}) {
-      const double more = hop.*part - (other == fast.hops.end() ? 0 : ((*other).*part).value);
+      const double more = hop.*part - time_in(fast, hop.service, part);
       if (slow.total > 1.1 * fast.total && more > (slow.total - fast.total) / 2 && more < 3 * gap)
         return fmt::format("requests spend {} more {}{}", wording::duration(more), place,
                            hop.service);
     }
   }
   return "";
-}
-
-double time_in(const Workload::Path& path, const std::string& service) {
-  const auto hop = std::ranges::find(path.hops, service, &Workload::Hop::service);
-  return hop == path.hops.end() ? 0 : hop->work.value;
 }
 
 /// The slow requests of an episode explain a mean or a tail, though the median has none of them.
@@ -141,7 +132,7 @@ std::string with_misses(std::string cause, const Summary& run, const Summary& be
 
 std::string latency_cause(const Summary& run, const Summary& best,
                           const summary::ComparedMetric& metric) {
-  if (std::string cause = episode_cause(run, best, metric, false); !cause.empty()) return cause;
+  if (std::string cause = episode_cause(run, best, metric, "latency"); !cause.empty()) return cause;
   if (const auto limit = run.limit_in(metric.phase)) return limit_clause(*limit);
   const Workload& slow = run.workloads[metric.of];
   const Workload& fast = best.workloads[metric.of];
@@ -202,10 +193,7 @@ std::string staleness_cause(const Summary& run, const summary::ComparedMetric& m
 std::string cause_of_price(const Dimension& dimension, const Summary& run, const Summary& best) {
   const std::string& topic = dimension.topic;
   const summary::ComparedMetric& metric = dimension.metric;
-  if (topic == "availability") {
-    if (std::string cause = chance_cause(run, best, metric); !cause.empty()) return cause;
-  }
-  if (topic == "outage" || topic == "availability") return episode_cause(run, best, metric, true);
+  if (topic == "outage" || topic == "availability") return episode_cause(run, best, metric, topic);
   if (topic == "latency") return latency_cause(run, best, metric);
   if (topic == "load") {
     const auto& busiest = run.bottlenecks(run.billed_phase());
@@ -232,8 +220,8 @@ std::string cause_of_price(const Dimension& dimension, const Summary& run, const
   }
   if (topic == "staleness" || topic == "guarantee") {
     // Settings explain what can happen. Only the diagnosis explains what did happen.
-    const bool is_risk = topic == "staleness" && metric.path.empty();
-    return is_risk ? run.risk("stale_reads") : staleness_cause(run, metric);
+    if (topic != "staleness" || !metric.path.empty()) return staleness_cause(run, metric);
+    return run.risk(run.risk("stale_reads").empty() ? "split_brain" : "stale_reads");
   }
   const Service& service = run.services[metric.of];
   if (metric.path == "lost_records" && !service.record_loss_risk.empty())

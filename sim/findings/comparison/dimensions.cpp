@@ -1,4 +1,4 @@
-#include "sim/findings/dimensions.hpp"
+#include "sim/findings/comparison/dimensions.hpp"
 
 #include <algorithm>
 #include <cmath>

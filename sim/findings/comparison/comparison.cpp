@@ -1,4 +1,4 @@
-#include "sim/findings/comparison.hpp"
+#include "sim/findings/comparison/comparison.hpp"
 
 #include <algorithm>
 #include <cctype>
@@ -7,7 +7,7 @@
 #include <numeric>
 #include <set>
 
-#include "sim/findings/dimensions.hpp"
+#include "sim/findings/comparison/dimensions.hpp"
 #include "sim/findings/topics.hpp"
 
 namespace faultline::findings {
