@@ -94,7 +94,8 @@ class Pages(ProgramCase):
         self.assertRegex(screen, r"Availability was [\d.]+ % throughout the run")
 
     def test_only_a_lone_postgres_guarantees_linearizability(self):
-        for word, verdict in (("postgres:synchronous", "Linearizable in this run"),
+        for word, verdict in (("postgres:synchronous", "in this run, but not guaranteed"),
+                              ("consul", "in this run, but not guaranteed"),
                               ("postgres:nodes=1", "as the settings guarantee")):
             self.assertIn(verdict, shown(f"run {word} --load 50/s --duration 4s")[0])
 
