@@ -51,6 +51,13 @@ END
 grep -qi linearizable log
 "${user[@]}" venv/bin/faultline plot etcd --load 20/s --y p99 > log 2>&1
 [[ $(file plot.png) == *"PNG image data"* ]]
+mapfile -t commands < <(grep '^faultline ' "$tree/README.md")
+(( ${#commands[@]} > 0 ))
+for command in "${commands[@]}"; do
+  # shellcheck disable=SC2086
+  BROWSER=true TMPDIR=$work "${user[@]}" venv/bin/$command > log 2>&1 || { cat log; false; }
+done
+[[ $(find . -name report.html -not -path './venv/*') ]]
 # The lab starts the program again.
 cp "$tree"/tests/tools/lab/{installed,lab}.mjs .
 FAULTLINE=$PWD/$bundle/bin/faultline "${user[@]}" "$bundle/libexec/path/node" installed.mjs

@@ -81,6 +81,11 @@ class Pages(ProgramCase):
         screen, _ = shown("compare mongodb:w=1 mongodb:w=majority --partition minority")
         self.assertRegex(screen, r"may be chance, as [^.]*\(catch_up_timeout\)")
 
+    def test_a_risk_of_stale_reads_from_a_split_brain_has_its_cause(self):
+        screen, _ = shown("compare postgres redis redis:read_from=followers --load 1/s"
+                          " --duration 3s --keys 100000")
+        self.assertIn("can serve stale reads: nothing stops a leader without replicas", screen)
+
     def test_a_capacity_names_the_consumer_that_limits_all_sides(self):
         screen, _ = shown("compare kafka:acks=1 kafka:acks=all --duration 10s")
         self.assertIn("capacity (projected), limited by billing", screen)
@@ -93,7 +98,7 @@ class Pages(ProgramCase):
         screen, _ = shown("run postgres --keys hot --load 14000/s --duration 5s")
         self.assertRegex(screen, r"Availability was [\d.]+ % throughout the run")
 
-    def test_only_a_lone_postgres_guarantees_linearizability(self):
+    def test_a_preset_can_withdraw_the_guarantee_of_its_replicas(self):
         for word, verdict in (("postgres:synchronous", "in this run, but not guaranteed"),
                               ("consul", "in this run, but not guaranteed"),
                               ("postgres:nodes=1", "as the settings guarantee")):
