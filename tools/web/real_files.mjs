@@ -11,6 +11,11 @@ const OPEN_FLAGS = {
   O_NOFOLLOW: 0o400000,
 };
 
+const POLLERR = 8;
+
+/** @type {Set<number>} The descriptors of pipes whose reader has gone. */
+const brokenPipes = new Set();
+
 /** @param {string} word A path, or a word of a command line. JSON keeps its backslashes. */
 export function toProgram(word, isWindows = IS_WINDOWS) {
   if (!isWindows || word.includes('"')) return word;
@@ -37,6 +42,7 @@ const portableCalls = {
       try {
         return fs.writeSync(descriptor, bytes, ...range);
       } catch (/** @type {any} */ error) {
+        if (error.code === 'EPIPE') brokenPipes.add(descriptor);
         if (error.code !== 'EAGAIN') throw error;
         Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 5);
       }
@@ -75,6 +81,7 @@ function mount({FS, NODEFS, NODERAWFS, ERRNO_CODES}) {
   for (const stream of FS.streams) {
     const size = () => [terminalOf(stream.fd).rows, terminalOf(stream.fd).columns];
     stream.tty = isatty(stream.fd) && {ops: {ioctl_tiocgwinsz: size}};
+    stream.stream_ops = {poll: () => brokenPipes.has(stream.fd) ? POLLERR : 0};
   }
 }
 

@@ -74,6 +74,16 @@ class Commands(unittest.TestCase):
                               capture_output=True, check=False)
         self.assertEqual((done.returncode, done.stderr), (0, ""))
 
+    def test_output_that_cannot_be_written(self):
+        reader, pipe = os.pipe()
+        os.close(reader)
+        with open(pipe, "wb") as unread, open("/dev/full", "wb") as full:
+            for output, message in (unread, r"\A\Z"), (full, "standard output: cannot be written"):
+                done = subprocess.run([LAUNCHER, "models"], stdout=output, stderr=subprocess.PIPE,
+                                      text=True, check=False)
+                self.assertEqual(done.returncode, 2)
+                self.assertRegex(done.stderr, message)
+
     def test_a_product_of_sizes_does_not_wrap(self):
         (self.folder / "s.json").write_text(CROWD.replace(
             '"quorum"', '"quorum", "cores": 1, "nodes": 65536, "copies": 65536'))
