@@ -170,8 +170,9 @@ Verdicts verdicts_of(const Summary& run) {
     if (all.caveat.empty()) all.caveat = store.risk("stale_reads");
     if (all.caveat.empty() && store.risks && !store.risks->empty())
       all.caveat = "a fault can lose acknowledged writes";
-    all.promised &= all.caveat.empty() && store.not_guaranteed.empty() &&
-                    store.claims.partition != "A" && store.claims.otherwise != "L";
+    const bool is_claimed = store.claims.partition != "A" && store.claims.otherwise != "L";
+    if (all.caveat.empty() && is_claimed) all.caveat = store.not_guaranteed;
+    all.promised &= all.caveat.empty() && is_claimed;
     all.guaranteed &= check->guaranteed;
   }
   if (!all.violating.empty()) all.dirty_reads = run.services[all.violating[0]].dirty_reads;

@@ -1,4 +1,6 @@
 // How long requests take without faults, and where they spend that time.
+#include <cmath>
+
 #include "sim/findings/topics.hpp"
 
 namespace faultline::findings {
@@ -24,7 +26,9 @@ struct UsualLatency {
   std::string fsync_of{};  ///< the service whose fsyncs are a good part of the writes' latency
   std::optional<summary::SlowFsync> fsync{};
   summary::Keyed<std::string> waits_for{};
-  FAULTLINE_FINDING("latency", phase, availability, slow, fast, by, fsync_of, fsync, waits_for)
+  bool too_short = false;  ///< The run is too short for its queue to reach a steady state.
+  FAULTLINE_FINDING("latency", phase, availability, slow, fast, by, fsync_of, fsync, waits_for,
+                    too_short)
 
   Finding text() const {
     std::string text = "latency is " + slow.text();
@@ -43,6 +47,8 @@ struct UsualLatency {
                           fsync->blocks_reads ? "Both reads and writes wait" : "Writes wait",
                           fsync_of, wording::duration(fsync->mean));
     }
+    if (too_short)
+      text += " So close to saturation, a longer run may give very different figures (--duration).";
     return {.harm = text, .chart = "latency", .cause = fsync ? "" : waits_text(waits_for)};
   }
 };
@@ -78,6 +84,19 @@ std::vector<const Workload*> slowest_workloads(const Summary& run,
   const auto is_tiny = [](const Workload* each) { return each->all().operations < 10; };
   if (!std::ranges::all_of(all, is_tiny)) std::erase_if(all, is_tiny);
   return all;
+}
+
+/// The mean wait of n requests at the utilisation u has a relative standard error of about
+/// 2 / ((1 - u) sqrt(n)) in an M/M/1 queue (Whitt, "Planning queueing simulations", 1989).
+bool is_too_short(const Summary& run, const Workload& workload) {
+  const Requests& usual = workload.baseline();
+  const auto& busiest = run.bottlenecks(usual.name);
+  if (busiest.empty() || busiest[0].saturated || run.trials.known()) return false;
+  const Workload::Path& path = workload.latency_by_hop(usual.name).p50;
+  double queueing = 0;
+  for (const Workload::Hop& hop : path.hops) queueing += hop.queue;
+  const double error = 2 / ((1 - busiest[0].utilisation) * std::sqrt(usual.operations));
+  return error * queueing / path.total > 0.25;
 }
 
 }  // namespace
@@ -127,6 +146,7 @@ std::optional<Finding> finding_of_latency(const Summary& run) {
     facts.fsync_of = workload.target;
     facts.fsync = {sync->mean, sync->blocks_reads && usual.kinds["get"].latency.p99 >= sync->mean};
   }
+  facts.too_short = is_too_short(run, workload);
   return finding(facts, workload.name);
 }
 

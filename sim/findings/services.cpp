@@ -95,7 +95,9 @@ bool may_have_drifted(const Summary& run, const Service& cache, const std::strin
   const auto is_unrelated = [&](const summary::Fault& fault) {
     return !wording::is_change(fault.kind) && fault.to < run.duration &&
            is_of_another(fault.first_target()) &&
-           (fault.targets.empty() || std::ranges::all_of(fault.targets[0], is_of_another));
+           std::ranges::all_of(fault.targets, [&](const Names& side) {
+             return std::ranges::all_of(side, is_of_another);
+           });
   };
   return !run.phases.empty() && lowest_phase == run.phases.back().name &&
          std::ranges::all_of(run.faults, is_unrelated);

@@ -68,14 +68,22 @@ Names short_names(const ComparedRuns& runs) {
   const bool are_chains = whole.back().find_first_of("+,:") != std::string::npos;
   Names names =
       are_chains && std::ranges::any_of(whole, is_long) ? distinguishing_words(whole) : whole;
+  const auto stay_distinct = [&] {
+    std::set<std::string> all;
+    for (const std::string& name : names) all.insert(shortened(name));
+    return all.size() == names.size();
+  };
   while (std::ranges::any_of(names, is_long)) {
     const std::string lead = names[0].substr(0, names[0].find_first_of(":,+.=") + 1);
     const auto has_lead = [&](const std::string& name) { return name.starts_with(lead); };
     if (lead.empty() || !std::ranges::all_of(names, has_lead)) break;
+    // A value alone says little, so it keeps a short name of its setting.
+    if (lead.ends_with('=') && lead.size() <= max_name_length / 2 && stay_distinct()) break;
     for (std::string& name : names) name.erase(0, lead.size());
   }
+  if (!stay_distinct()) return whole;
   for (std::string& name : names) name = shortened(name);
-  return std::set(names.begin(), names.end()).size() == names.size() ? names : whole;
+  return names;
 }
 
 double missed(const Timeline::Line& line) {

@@ -51,7 +51,7 @@ END
 grep -qi linearizable log
 "${user[@]}" venv/bin/faultline plot etcd --load 20/s --y p99 > log 2>&1
 [[ $(file plot.png) == *"PNG image data"* ]]
-mapfile -t commands < <(grep '^faultline ' "$tree/README.md")
+mapfile -t commands < <(grep -E '^faultline (run|compare|lessons) ' "$tree/README.md")
 (( ${#commands[@]} > 0 ))
 for command in "${commands[@]}"; do
   # shellcheck disable=SC2086

@@ -220,31 +220,39 @@ class TradeOffs {
       return !each.worse.empty() && !each.topic.empty() &&
              (each.topic != "cost" || each.always_shown);
     });
+    const bool differ_in_harm = std::ranges::any_of(standings_, [](const Standing& each) {
+      return each.is_harm() && !each.topic.empty() && !each.worse.empty();
+    });
+    // A harm that all runs suffer comes before their differences in speed and money.
+    const std::optional<Finding> first_harm = differ_in_harm ? std::nullopt : shared_harm();
+    if (first_harm) found_.push_back(*first_harm);
     for (std::size_t run = 0; differ && run < runs_.size(); ++run) {
       const auto prices = named({run}, true);
       const Standing* first = prices.empty() ? nullptr : prices[0];
       auto side = std::ranges::find(sides, first, [](const auto& each) { return each.first; });
-      if (side == sides.end() || runs_.size() <= max_findings)
+      if (side == sides.end() || found_.size() + runs_.size() <= max_findings)
         side = sides.insert(sides.end(), {first, {}});
       side->second.push_back(run);
     }
 
     for (const auto& [first, side] : sides) {
-      const Standings gains = named(side, false);
+      Standings gains = named(side, false);
+      const Standings prices = named(side, true);
+      // A run that lies between two others has not traded one latency for another.
+      const bool is_slower = std::ranges::count(prices, "latency", &Standing::topic) > 0;
+      std::erase_if(gains, [&, run = side[0]](const Standing* each) {
+        return is_slower && each->topic == "latency" && each->best != run;
+      });
       // The better side may still fail many requests.
       const bool still_fails = (first == nullptr || !first->is_harm()) && !gains.empty() &&
                                gains[0]->topic == "availability" && gains[0]->values[side[0]] > 0.2;
       if (still_fails)
         add(side, {gains[0]}, {gains[0]});
       else
-        add(side, gains, named(side, true));
+        add(side, gains, prices);
     }
-    const bool differ_in_harm = std::ranges::any_of(standings_, [](const Standing& each) {
-      return each.is_harm() && !each.topic.empty() && !each.worse.empty();
-    });
-    if (const auto shared = shared_harm())
-      found_.insert(differ_in_harm || found_.size() >= max_findings ? found_.end() : found_.begin(),
-                    *shared);
+    if (const auto shared = differ_in_harm ? shared_harm() : std::nullopt)
+      found_.push_back(*shared);
     // The price of consistency is paid without any fault, too.
     for (const auto& [first, side] : sides) {
       if (first != nullptr && first->is_harm()) add(side, {}, named(side, true, "latency"));

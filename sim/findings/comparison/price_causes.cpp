@@ -26,6 +26,29 @@ summary::Keyed<double> affected_by_cause(const Summary& run,
   return affected;
 }
 
+/// Names the limit, and says so if it got more requests than in `best`.
+std::string limit_cause(const Limit& limit, const Summary& run, const Summary& best,
+                        const summary::ComparedMetric& metric) {
+  const auto load = [&](const Summary& of) {
+    return of.services[limit.of].phases[metric.phase].request_rate /
+           of.workloads[metric.of].phases[metric.phase].operations;
+  };
+  const double times = load(run) / load(best);
+  return limit_clause(limit) +
+         (times >= 1.5 && std::isfinite(times)
+              ? fmt::format(", with {} times as many requests", wording::rounded(times, 2))
+              : "");
+}
+
+/// A small cause, such as one stage of a failover, if it has most of the `excess` of an episode.
+const summary::Cause* chance_cause(const Episode& episode, const auto& excess) {
+  if (episode.causes.empty()) return nullptr;
+  const summary::Cause& most = *std::ranges::max_element(episode.causes, {}, excess);
+  double gap = 0;
+  for (const summary::Cause& cause : episode.causes) gap += std::max(0.0, excess(cause));
+  return most.share < large_share && excess(most) > gap / 2 && !most.text.empty() ? &most : nullptr;
+}
+
 /// Of the first episode of that kind that hit enough requests to explain the metric. A cause that
 /// `best` suffers as much explains no difference.
 std::string episode_cause(const Summary& run, const Summary& best,
@@ -45,12 +68,9 @@ std::string episode_cause(const Summary& run, const Summary& best,
         each->symptom.affected <
             min_share * run.workloads[metric.of].phases[metric.phase].operations)
       continue;
-    if (topic == "availability" && !run.trials.known() && !each->causes.empty()) {
-      const summary::Cause& most = *std::ranges::max_element(each->causes, {}, excess);
-      double gap = 0;
-      for (const summary::Cause& cause : each->causes) gap += std::max(0.0, excess(cause));
-      if (most.share < large_share && excess(most) > gap / 2 && !most.text.empty())
-        return "most of the difference may be chance, as " + with_setting(most);
+    if (topic == "availability" && &best != &run && !run.trials.known()) {
+      if (const auto* cause = chance_cause(*each, excess))
+        return "most of the difference may be chance, as " + with_setting(*cause);
     }
     const auto main = std::ranges::max_element(causes_in(*each), {}, weight);
     const auto is_filled = [](const Episode* other) { return other->filled.has_value(); };
@@ -63,17 +83,7 @@ std::string episode_cause(const Summary& run, const Summary& best,
     if (const auto& more = each->amplifier; more && each->metastable)
       return fmt::format("{} kept the load on {} at {} times the usual", more->text, more->of,
                          wording::rounded(more->factor, 2));
-    if (const auto& limit = each->limit) {
-      const auto load = [&](const Summary& of) {
-        return of.services[limit->of].phases[metric.phase].request_rate /
-               of.workloads[metric.of].phases[metric.phase].operations;
-      };
-      const double times = load(run) / load(best);
-      return limit_clause(*limit) +
-             (times >= 1.5 && std::isfinite(times)
-                  ? fmt::format(", with {} times as many requests", wording::rounded(times, 2))
-                  : "");
-    }
+    if (each->limit) return limit_cause(*each->limit, run, best, metric);
     if (each->trigger.retransmitted) return "requests waited for TCP to retransmit lost packets";
     return fails ? failure_text(each->delay) : "";
   }
@@ -133,7 +143,7 @@ std::string with_misses(std::string cause, const Summary& run, const Summary& be
 std::string latency_cause(const Summary& run, const Summary& best,
                           const summary::ComparedMetric& metric) {
   if (std::string cause = episode_cause(run, best, metric, "latency"); !cause.empty()) return cause;
-  if (const auto limit = run.limit_in(metric.phase)) return limit_clause(*limit);
+  if (const auto limit = run.limit_in(metric.phase)) return limit_cause(*limit, run, best, metric);
   const Workload& slow = run.workloads[metric.of];
   const Workload& fast = best.workloads[metric.of];
   const bool is_tail = metric.path.ends_with("p99");

@@ -86,6 +86,24 @@ class Pages(ProgramCase):
                           " --duration 3s --keys 100000")
         self.assertIn("can serve stale reads: nothing stops a leader without replicas", screen)
 
+    def test_a_short_run_near_saturation_warns_of_its_latency(self):
+        # The error 2 / ((1 - u) sqrt(n)) is 0.75, 0.07 and 0.17.
+        for options, warns in ("95/s", True), ("50/s", False), ("95/s --duration 10m", False):
+            screen, _ = shown(f"run app:nodes=1,cores=1,work=exponential(10ms) --load {options}")
+            self.assertEqual("a longer run may give" in screen, warns, options)
+
+    def test_three_runs_that_fail_alike_say_so_first(self):
+        screen, page = shown("compare app:retries=0+postgres app:retries=3+postgres"
+                             " app:retries=3,retry_budget=0.1+postgres --change load=2x@10s+10s")
+        self.assertEqual(page["findings"][0]["id"], "shared_harm")
+        self.assertRegex(screen, r"with 1\.\d times as many requests")
+        self.assertIn("retries=0 █", screen)
+
+    def test_the_middle_of_three_latencies_is_no_trade_off(self):
+        screen, _ = shown("compare lb:round_robin+app lb:power_of_two+app lb:least_connections+app"
+                          " --load 2600/s --duration 10s")
+        self.assertNotIn(", but had", screen)
+
     def test_a_capacity_names_the_consumer_that_limits_all_sides(self):
         screen, _ = shown("compare kafka:acks=1 kafka:acks=all --duration 10s")
         self.assertIn("capacity (projected), limited by billing", screen)
@@ -100,7 +118,7 @@ class Pages(ProgramCase):
 
     def test_a_preset_can_withdraw_the_guarantee_of_its_replicas(self):
         for word, verdict in (("postgres:synchronous", "in this run, but not guaranteed"),
-                              ("consul", "in this run, but not guaranteed"),
+                              ("consul --verbose", "do not guarantee that: a leader that has just"),
                               ("postgres:nodes=1", "as the settings guarantee")):
             self.assertIn(verdict, shown(f"run {word} --load 50/s --duration 4s")[0])
 
@@ -113,6 +131,7 @@ class Pages(ProgramCase):
         chain = "run cdn+app+kafka+worker+postgres --duration 60s"
         self.assertNotIn("fell from", shown(f"{chain} --crash app/0@10s+10s")[0])
         self.assertIn("fell from", shown(f"{chain} --flush cdn@10s")[0])
+        self.assertIn("fell from", shown(f"{chain} --crash app/0,cdn/0@10s+10s --verbose")[0])
 
     def test_retries_multiply_a_surge(self):
         screen, _ = shown("run nginx+app+postgres --change load=5x@3s+4s --duration 12s")
