@@ -11,9 +11,7 @@ const OPEN_FLAGS = {
   O_NOFOLLOW: 0o400000,
 };
 
-const POLLERR = 8;
-
-/** @type {Set<number>} The descriptors of pipes whose reader has gone. */
+/** @type {Set<number>} */
 const brokenPipes = new Set();
 
 /** @param {string} word A path, or a word of a command line. JSON keeps its backslashes. */
@@ -81,7 +79,6 @@ function mount({FS, NODEFS, NODERAWFS, ERRNO_CODES}) {
   for (const stream of FS.streams) {
     const size = () => [terminalOf(stream.fd).rows, terminalOf(stream.fd).columns];
     stream.tty = isatty(stream.fd) && {ops: {ioctl_tiocgwinsz: size}};
-    stream.stream_ops = {poll: () => brokenPipes.has(stream.fd) ? POLLERR : 0};
   }
 }
 
@@ -95,5 +92,7 @@ export function hostWithRealFiles(program) {
   for (const name of ['TMPDIR', 'FAULTLINE_SANDBOX', 'FAULTLINE_REPORT']) {
     environment[name] &&= toProgram(environment[name]);
   }
-  return {program: toProgram(program), environment, fs: {...fs, ...portableCalls}, mount};
+  return {
+    program: toProgram(program), environment, fs: {...fs, ...portableCalls}, mount, brokenPipes,
+  };
 }

@@ -88,6 +88,15 @@ addToLibrary({
     return Module.host.runScript?.(words, Processes.depth > 1) ?? -1;
   },
 
+  // The program polls one descriptor, to learn whether the reader of a pipe has gone. Emscripten's
+  // own poll() cannot handle real files.
+  __syscall_poll: (pollfd) => {
+    const POLLERR = 8;
+    const isBroken = Module.host.brokenPipes?.has(HEAP32[pollfd / 4]);
+    HEAP16[pollfd / 2 + 3] = isBroken ? POLLERR : 0;
+    return isBroken ? 1 : 0;
+  },
+
   // Emscripten would switch to real files at once. This leaves the choice to the host.
   $NODERAWFS__postset: 'var fs = Module.host.fs, VFS = {...FS};',
   $NODEFS__postset: '',
