@@ -279,8 +279,8 @@ class EpisodeWording {
     const std::string after = trigger.empty() ? "" : relation() + trigger + ", ";
     const double hit = symptom_.affected;
     if (lag_) {
-      return fmt::format("{}{} was high{}, up to {}{}", after, symptom_.text, when(),
-                         wording::duration(symptom_.value), episode_.ongoing ? " by then" : "");
+      return fmt::format("{}{} was high{}, up to {}", after, symptom_.text, when(),
+                         wording::duration(symptom_.value));
     }
     if (stale_) {
       return fmt::format("{}{} {} stale{}{}", after,

@@ -92,11 +92,14 @@ bool may_have_drifted(const Summary& run, const Service& cache, const std::strin
     const std::string owner = summary::Fault::owner_of(target);
     return run.services.contains(owner) && owner != cache.name;
   };
+  const auto is_elsewhere = [&](const std::string& target) {
+    return target == "rest" || is_of_another(target);
+  };
   const auto is_unrelated = [&](const summary::Fault& fault) {
     return !wording::is_change(fault.kind) && fault.to < run.duration &&
            is_of_another(fault.first_target()) &&
            std::ranges::all_of(fault.targets, [&](const Names& side) {
-             return std::ranges::all_of(side, is_of_another);
+             return std::ranges::all_of(side, is_elsewhere);
            });
   };
   return !run.phases.empty() && lowest_phase == run.phases.back().name &&

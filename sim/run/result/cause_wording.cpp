@@ -45,6 +45,26 @@ std::string habit_of(const LibrarySettings& library, const ObstacleKind& kind) {
   return library.ordered ? ", which sends all requests over one connection" : "";
 }
 
+/// Whether a client was connecting to a leader while nothing was wrong but the latency to it.
+bool connects_slowly(const Run& run, const BlockedAttempt& attempt) {
+  if (attempt.obstacle.kind != &obstacles::finding_leader) return false;
+  const Endpoint& leader = run.world().endpoint(attempt.obstacle.node);
+  bool is_slow = false;
+  for (const FaultSpan& span : run.spans()) {
+    if (attempt.to < span.from || attempt.from >= span.to) continue;
+    const auto* link = std::get_if<LinkFault>(&run.scenario().faults[span.fault].fault);
+    if (link == nullptr || link->loss > 0) return false;
+    const auto hits_leader = [&](const Strike& strike) {
+      return &run.spans()[strike.span] == &span &&
+             std::ranges::count(strike.nodes, leader.name()) > 0;
+    };
+    is_slow |= (std::ranges::count(link->from, leader.host()) > 0 ||
+                std::ranges::any_of(run.strikes(), hits_leader)) &&
+               (link->extra_latency > Duration::zero() || link->latency_factor > 1);
+  }
+  return is_slow;
+}
+
 }  // namespace
 
 std::string CauseWording::name(OwnerId owner) const {
@@ -94,9 +114,12 @@ std::string CauseWording::blockage(const Blockage& of) const {
       settings.part_of.empty() || settings.model->keeps_data()
           ? service.view(service.copy_of(service.number_of(of.example.peer))).name
           : settings.part_of;
+  const std::string_view pattern =
+      connects_slowly(run_, of.example)
+          ? "the network to the leader {node} was too slow for {clients} to connect in time"
+          : preset_text(settings, "causes", obstacle.kind->name, obstacle.kind->text);
   std::string text =
-      text_of({.text = preset_text(settings, "causes", obstacle.kind->name, obstacle.kind->text)},
-              of.service,
+      text_of({.text = pattern}, of.service,
               of.groups.size() > 1 ? fmt::format("each of {} shards", of.groups.size()) : group);
   if (of.groups.size() > 1 && of.nodes.size() > 1 && text.find("{node}") != std::string::npos &&
       obstacle.kind->text.find("{service}") == std::string_view::npos) {
@@ -204,7 +227,8 @@ const Blockage* CauseWording::due_to_driver(const Episode& of) const {
   double share = 0;
   for (const Blockage& each : of.blockages) {
     if (scenario_.services[each.service].library == nullptr ||
-        !is_clients_choice(*each.example.obstacle.kind) || !has_driver(caller(of, each.example)))
+        connects_slowly(run_, each.example) || !is_clients_choice(*each.example.obstacle.kind) ||
+        !has_driver(caller(of, each.example)))
       continue;
     share += each.share;
     if (largest == nullptr || each.share > largest->share) largest = &each;

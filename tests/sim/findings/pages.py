@@ -104,6 +104,12 @@ class Pages(ProgramCase):
                           " --load 2600/s --duration 10s")
         self.assertNotIn(", but had", screen)
 
+    def test_a_slow_network_is_no_search_for_the_leader(self):
+        for store in "postgres", "mysql":
+            screen, _ = shown(f"run {store} --load 50/s --slow db:2s@5s+10s --duration 20s")
+            self.assertIn("the network to the leader db/0 was too slow", screen)
+            self.assertNotIn("silent node", screen)
+
     def test_a_capacity_names_the_consumer_that_limits_all_sides(self):
         screen, _ = shown("compare kafka:acks=1 kafka:acks=all --duration 10s")
         self.assertIn("capacity (projected), limited by billing", screen)

@@ -330,6 +330,17 @@ test('every service of a run has its place in the PACELC picture', () => {
   );
 });
 
+test('a partition within a region shows its worst side in the PACELC picture', () => {
+  const run = madeUp('one');
+  run.result.measured.store.worst_region_availability = 0.66;
+  const {name} = run.result.phases.find((each) => each.name.startsWith('during'));
+  for (const {phases} of Object.values(run.result.workloads)) {
+    phases[name].sides = {'the majority': {availability: 1}, 'the minority': {availability: 0.1}};
+  }
+  const spec = named(chartsOfComparison([run, madeUp('other')]), 'pacelc-partition');
+  assert.deepEqual(spec.layer[0].data.values.map(({y}) => y), [0.1, 0]);
+});
+
 test('runs on one spot of the PACELC picture can be told apart', () => {
   const spec = named(chartsOfComparison([madeUp('one'), madeUp('other')]), 'pacelc-partition');
   const [points] = layers(spec);

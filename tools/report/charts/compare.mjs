@@ -186,12 +186,24 @@ const isNumber = (value) => typeof value === 'number';
 const fresh = (stale) => (isNumber(stale) ? 1 - stale : null);
 const milliseconds = (seconds) => (isNumber(seconds) ? seconds * 1e3 : null);
 
+/** In partitions, for the clients of a class. A partition within a region has only sides. */
+function availabilityOfSides(result, measured) {
+  const labels = result.faults.filter(({kind}) => kind === 'partition').map(({label}) => label);
+  const during = result.phases.filter(({faults = []}) => faults.some((each) => labels.includes(each)));
+  return Object.entries(result.workloads)
+    .filter(([name]) => classBehind(result, name) === measured)
+    .flatMap(([, {phases}]) => during.flatMap(({name}) => Object.values(phases[name]?.sides ?? {})))
+    .map(({availability}) => availability)
+    .filter(isNumber);
+}
+
 /** The class of every service, under the run's name and, if there are several, its own. */
 const classesOf = (runs) =>
-  runs.flatMap(({result: {scenario, measured}}, position) =>
-    Object.entries(measured).map(([service, each], _, {length}) => ({
-      series: length > 1 ? `${scenario}: ${service}` : scenario,
+  runs.flatMap(({result}, position) =>
+    Object.entries(result.measured).map(([service, each], _, {length}) => ({
+      series: length > 1 ? `${result.scenario}: ${service}` : result.scenario,
       position,
+      sides: availabilityOfSides(result, each),
       ...each,
     })),
   );
@@ -279,26 +291,27 @@ function titleByClass(runs, when, question, letter, words) {
 }
 
 export function pacelcPartition(runs) {
+  const hasSides = classesOf(runs).some(({sides}) => sides.length > 0);
   return map(runs, {
     title: titleByClass(runs, 'During a partition', 'available, or consistent?', 'partition', {
       A: ['stays available', 'stay available'],
       C: ['stays consistent', 'stay consistent'],
     }),
     subtitle:
-      'up: the worst region stays available (A); right: no read is stale (C). The CAP theorem rules out the upper right corner',
+      `up: the worst ${hasSides ? 'side' : 'region'} stays available (A); right: no read is stale (C). The CAP theorem rules out the upper right corner`,
     x: {
       title: 'fresh reads during the partition',
       axis: {format: '.0%', tickCount: 6},
       scale: {domain: [0, 1.02], nice: false, clamp: true},
     },
     y: {
-      title: 'availability in the worst region',
+      title: hasSides ? 'availability on the worst side' : 'availability in the worst region',
       axis: {format: '.0%', tickCount: 6},
       scale: {domain: [-0.05, 1.05], nice: false},
     },
     point: (measured) => ({
       x: measured.partition === null ? null : fresh(measured.stale_fraction_during),
-      y: measured.worst_region_availability,
+      y: measured.sides.length > 0 ? Math.min(...measured.sides) : measured.worst_region_availability,
     }),
     corners: [
       {text: 'available (A)', x: 8, y: 40, align: 'left'},
