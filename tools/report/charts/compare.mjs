@@ -189,7 +189,7 @@ const milliseconds = (seconds) => (isNumber(seconds) ? seconds * 1e3 : null);
 /** In partitions, for the clients of a class. A partition within a region has only sides. */
 function availabilityOfSides(result, measured) {
   const labels = result.faults.filter(({kind}) => kind === 'partition').map(({label}) => label);
-  const during = result.phases.filter(({faults = []}) => faults.some((each) => labels.includes(each)));
+  const during = result.phases.filter(({faults}) => faults?.some((each) => labels.includes(each)));
   return Object.entries(result.workloads)
     .filter(([name]) => classBehind(result, name) === measured)
     .flatMap(([, {phases}]) => during.flatMap(({name}) => Object.values(phases[name]?.sides ?? {})))
@@ -311,7 +311,9 @@ export function pacelcPartition(runs) {
     },
     point: (measured) => ({
       x: measured.partition === null ? null : fresh(measured.stale_fraction_during),
-      y: measured.sides.length > 0 ? Math.min(...measured.sides) : measured.worst_region_availability,
+      y: measured.sides.length > 0
+        ? Math.min(...measured.sides)
+        : measured.worst_region_availability,
     }),
     corners: [
       {text: 'available (A)', x: 8, y: 40, align: 'left'},
