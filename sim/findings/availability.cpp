@@ -190,7 +190,7 @@ std::optional<Finding> unharmed(const Summary& run, const Episodes& episodes,
       facts.p99_to = phase->latency.p99;
     }
     if (is_shift) add_load_shift(run, facts);
-    if (loses_nodes(run) ||
+    if (run.loses_nodes() ||
         (!is_shift && !rise && !facts.p99_to.known() && run.faults[0].kind == "link"))
       facts.waits_for = run.services[workload.target].waits_for;
     Finding found = finding(facts, workload.name);
@@ -243,6 +243,18 @@ std::optional<Finding> finding_of_availability(const Summary& run, const Episode
   if (phase.served() > 0.999 || at_start) return unharmed(run, episodes, worst);
   return finding(LowAvailability{among_several(run, worst), phase.name, phase.served()},
                  worst.name);
+}
+
+Finding finding_of_slowness(const Summary& run, const summary::RunHarm& harm) {
+  summary::MetricRef usual = harm.quantity;
+  usual.phase = "before";
+  Finding found =
+      finding(MedianRise{among_several(run, run.workloads[usual.of]), harm.quantity.phase,
+                         usual.kind, usual.value_in(run), harm.value},
+              usual.of);
+  if (const std::string cause = harm_cause_text(harm, run); !cause.empty())
+    found.cause = wording::sentence(cause);
+  return found;
 }
 
 std::optional<Finding> finding_of_aborts(const Summary& run, double min_share) {

@@ -44,7 +44,7 @@ Findings with_notes_apart(const Findings& findings) {
     for (std::string* part : {&kept.caveats, &kept.cause, &kept.harm})
       part->resize(part->size() - std::min(part->size(), kept.text().size() - text.size()));
     while (!rest.empty()) {
-      Finding note{.harm = rest, .rank = Rank::caveat, .is_detail = whole.is_detail};
+      Finding note{.harm = rest, .is_detail = whole.is_detail};
       rest = cut_overflow(note.harm);
       all.push_back(identified(note, "note", NoteFields{std::string(whole.id)}, whole.of));
     }

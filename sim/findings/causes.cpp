@@ -8,32 +8,6 @@ namespace {
 
 constexpr double nearly_all = 0.9;
 
-/// Stages tell an outage in order of time. Otherwise all failures are accounted for, if any failed.
-bool is_told_by_failures(const Episode& episode) {
-  return !episode.reasons.empty() && !episode.reasons[0].length.known() && !episode.causes.empty();
-}
-
-/// Reads and writes may have one reason, and two settings.
-std::vector<summary::Cause> distinct_causes(const Episode& episode) {
-  std::vector<summary::Cause> causes;
-  for (const summary::Cause& each :
-       is_told_by_failures(episode) ? episode.causes : episode.reasons) {
-    if (causes.empty() || causes.back().text != each.text || each.length.known()) {
-      causes.push_back(each);
-      continue;
-    }
-    summary::Cause& both = causes.back();
-    both.setting += (both.setting.empty() || each.setting.empty() ? "" : ", ") + each.setting;
-    both.share = both.share + each.share;
-  }
-  return causes;
-}
-
-summary::Cause largest_cause(const Episode& episode) {
-  return std::ranges::max(distinct_causes(episode), {},
-                          [](const summary::Cause& each) { return each.share.value; });
-}
-
 }  // namespace
 
 std::string place_of_delay(const Delay& delay) {

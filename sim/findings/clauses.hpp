@@ -87,6 +87,12 @@ std::string pacelc_text(const summary::Pacelc& measured);
 
 // Harms (harms.cpp).
 
+/// Why a run suffered a harm, as a clause or a sentence. It is empty if that is not known.
+std::string harm_cause_text(const summary::RunHarm& harm, const Summary& run);
+/// Words a result of summary::latency_cause() for these arguments.
+std::string latency_cause_text(const summary::Cause& cause, const Summary& run,
+                               const summary::MetricRef& slow, const Summary& reference,
+                               const summary::MetricRef& fast);
 /// "12.3 ms"
 std::string harm_value_text(const summary::Harm& harm);
 /// "raises lost writes of db from 0 to 12", "violates linearizable"

@@ -286,7 +286,8 @@ std::optional<Finding> finding_of_consistency(const Summary& run, const Episodes
                    phase.staleness.time_max,
                    best != nullptr ? best->stale : std::nullopt,
                    verdicts};
-  facts.has_cache = has_cache(run);
+  facts.has_cache = std::ranges::any_of(
+      run.services, [](const Service& each) { return each.all().numbers("hit_ratio").known(); });
   if (!facts.source && run.diagnosis.stale.contains(workload.name))
     facts.source = run.diagnosis.stale(workload.name);
   // A phase is named after all its faults, harmless or not.

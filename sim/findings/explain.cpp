@@ -60,7 +60,14 @@ std::optional<Finding> first_finding(const Summary& run, Predicate holds) {
 }
 
 bool tells_of_harm(const Finding& each) {
-  return each.tone == Tone::bad || each.rank == Rank::harm;
+  return each.tone == Tone::bad || each.id == "resharding";
+}
+
+std::optional<Finding> harm_to_data(const Summary& run) {
+  for (const Finding& each : findings_of_harms(run)) {
+    if (each.id == "monitor" || (each.id == "lost_writes" && !each.cause.empty())) return each;
+  }
+  return std::nullopt;
 }
 
 bool tells_of_count(const Finding& each, const explain::Indicator& count, const Summary& run) {
@@ -120,13 +127,22 @@ Finding finding_of_verdict(const explain::Outcomes& found) {
 }  // namespace
 
 explain::Triage triage_of(const Summary& run) {
-  const Findings all = whole_findings_of_run(run);
-  explain::Triage triage{std::ranges::any_of(all, tells_of_harm)};
-  if (all.empty() || (all[0].rank != Rank::anomaly && all[0].id != "lost_writes")) return triage;
-  const char* const metric = all[0].id == "lost_writes" ? "lost_writes" : "lost_records";
-  const Service& service = run.services[all[0].of];
-  if (!(service.all().numbers(metric) > 0) || !service.consumes.empty()) return triage;
-  return {triage.is_harmed, service.name, metric};
+  const explain::Triage triage{std::ranges::any_of(whole_findings_of_run(run), tells_of_harm)};
+  const std::vector<summary::RunHarm> harms = harms_of(run);
+  for (const summary::RunHarm& each : harms) {
+    const Service& service = run.services[each.cause.service];
+    if ((each.harm != "lost_writes" && each.harm != "lost_records") || !service.consumes.empty() ||
+        !(service.all().numbers(each.harm) > 0))
+      continue;
+    // The test of a larger episode also tries the safeguards against a loss of writes.
+    const auto is_larger = [&](const summary::RunHarm& other) {
+      return other.group == summary::HarmClass::failures && other.episode != nullptr &&
+             (other.episode->limit ||
+              (each.harm == "lost_writes" && other.episode->symptom.affected > each.value));
+    };
+    if (std::ranges::none_of(harms, is_larger)) return {triage.is_harmed, service.name, each.harm};
+  }
+  return triage;
 }
 
 std::string best_remedy_text(const explain::Outcomes& found) {
@@ -180,14 +196,11 @@ Findings findings_of_explanation(const explain::Outcomes& found) {
   const explain::Indicator& symptom = found.concern->symptom;
   Findings all{finding_of_concern(found)};
   // A mild symptom must not hide any harm, and no symptom one to data.
-  const auto also = first_finding(run, [&](const Finding& each) {
-    if (symptom.min_value) return tells_of_harm(each);
-    return each.rank == Rank::anomaly || (each.id == "lost_writes" && !each.cause.empty());
-  });
+  const auto also = symptom.min_value ? first_finding(run, tells_of_harm) : harm_to_data(run);
   if (also && also->fields != all[0].fields)
     all[0].caveats += " " + also->harm + (also->cause.empty() ? "" : " ") + also->cause;
-  for (const Finding& each : findings_of_monitors(run)) {
-    if (each.rank == Rank::caveat && found.concern->position) all[0].caveats += " " + each.harm;
+  for (const Finding& each : caveats_of_monitors(run)) {
+    if (found.concern->position) all[0].caveats += " " + each.harm;
   }
   all.push_back(finding_of_verdict(found));
   if (found.remedies.empty()) return all;

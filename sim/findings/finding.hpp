@@ -11,15 +11,14 @@
 // Findings read a Summary or an experiment's answer, and never a file or another finding's text.
 #pragma once
 
-#include <cstdint>
 #include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "sim/run/wording.hpp"
-#include "sim/summary/harms.hpp"
 #include "sim/summary/record_json.hpp"
+#include "sim/summary/run_harms.hpp"
 #include "sim/summary/summary.hpp"
 
 #define FAULTLINE_FINDING(name, ...)           \
@@ -36,23 +35,6 @@ using summary::Basis, summary::Delay, summary::Episode, summary::Guesses, summar
 inline constexpr std::size_t max_findings = 3;
 
 struct Finding {
-  /// The order of a run's findings. A `caveat` has no place of its own, but joins another.
-  enum class Rank : std::uint8_t {
-    incomplete,
-    anomaly,
-    overload,
-    data,
-    episode,
-    side_effect,
-    harm,
-    further_harm,
-    remark,
-    overview,
-    trifle,
-    detail,
-    caveat
-  };
-
   std::string harm;  ///< or what else was found; whole sentences, as are `cause` and `caveats`
   Tone tone = Tone::plain;
   std::string chart{};   ///< the topic of the chart that shows it: "availability", "load", ...
@@ -60,10 +42,9 @@ struct Finding {
   std::string metric{};  ///< of that service, if the topic is "metrics"
   std::optional<std::pair<double, double>> time{};  ///< of an episode: from and to, in seconds
   std::string cause{};
-  std::string setting{};  ///< the likeliest to decide it, as a JSON pointer into the scenario
-  std::string caveats{};  ///< each with a leading blank
-  std::string aside{};    ///< further sentences for --verbose, each with a leading blank
-  Rank rank = Rank::detail;
+  std::string setting{};   ///< the likeliest to decide it, as a JSON pointer into the scenario
+  std::string caveats{};   ///< each with a leading blank
+  std::string aside{};     ///< further sentences for --verbose, each with a leading blank
   bool is_detail = false;  ///< only --verbose prints it
   std::string_view id{};
   decltype(summary::json_of(true)) fields{};  ///< only to be written

@@ -1,7 +1,99 @@
-// The harms in which one result is worse than another, as clauses.
-#include "sim/findings/clauses.hpp"
+// Harms and their causes, as clauses.
+#include "sim/findings/topics.hpp"
+#include "sim/scenario/fault/phase_names.hpp"
 
 namespace faultline::findings {
+namespace {
+
+std::string episode_cause_text(const summary::Cause& cause, const Episode& episode) {
+  const auto& more = episode.amplifier;
+  const std::string times = more ? wording::rounded(more->factor, 2) : "";
+  if (cause.reason == "amplifier" && more)
+    return fmt::format("{} kept the load on {} at {} times the usual", more->text, more->of, times);
+  if (cause.reason == "limit" && episode.limit)
+    return limit_clause(*episode.limit) +
+           (more && more->factor < 100 ? fmt::format(", and {} multiplied the load on {} by {}",
+                                                     more->text, more->of, times)
+                                       : "");
+  if (!cause.text.empty() && cause.reason != "unknown")
+    return (cause.share < 0.5 ? "in part, " : "") + with_setting(cause);
+  if (std::string own = findings_of_episode(episode, false)[0].cause;
+      cause.reason == "delay" && !own.empty())
+    return own;
+  const auto event = std::ranges::find_if(
+      episode.events, [](const summary::Event& each) { return !each.setting.empty(); });
+  return event != episode.events.end() ? with_setting(*event) : failure_text(episode.delay);
+}
+
+std::string loss_text(const summary::RunHarm& harm, const Summary& run) {
+  if (harm.harm == "lost_updates") {
+    const auto own = finding_of_losses(run);
+    return own && own->id == "lost_updates" ? own->cause : "";
+  }
+  if (harm.cause.service.empty()) return "they were acknowledged before they had reached the store";
+  summary::LossCause loss = run.diagnosis.losses(harm.cause.service);
+  if (loss.cause == LossKind::conflict) loss.because.clear();
+  return loss_cause_text(loss);
+}
+
+/// Says that a cache answered more of the faster reads, or nothing.
+std::string misses_text(const Summary& run, const summary::MetricRef& slow,
+                        const Summary& reference, const summary::MetricRef& fast) {
+  for (const Service& cache : reference.services) {
+    const Measured better = cache.phases[fast.phase].numbers("hit_ratio");
+    const Measured own = run.services[cache.name].phases[slow.phase].numbers("hit_ratio");
+    if (slow.kind == "put" || !(better > own.value_or(0) + 0.02)) continue;
+    if (own.known())
+      return fmt::format(", with a hit ratio of {} instead of {}", wording::whole_percent(own),
+                         wording::whole_percent(better));
+    if (&run == &reference || !run.total("hit_ratio").known())
+      return fmt::format(", without {} to answer {} of reads", cache.name,
+                         wording::whole_percent(better));
+  }
+  return "";
+}
+
+}  // namespace
+
+std::string harm_cause_text(const summary::RunHarm& harm, const Summary& run) {
+  const summary::Cause& cause = harm.cause;
+  if (cause.reason == "loss") return loss_text(harm, run);
+  if (cause.reason == "stale")
+    return stale_cause_text(harm.episode != nullptr && harm.episode->stale
+                                ? *harm.episode->stale
+                                : run.diagnosis.stale(harm.quantity.of));
+  if (harm.episode != nullptr) return episode_cause_text(cause, *harm.episode);
+  if (harm.group != summary::HarmClass::slowness) return with_setting(cause);
+  summary::MetricRef usual = harm.quantity;
+  usual.phase = "before";
+  return latency_cause_text(cause, run, harm.quantity, run, usual);
+}
+
+std::string latency_cause_text(const summary::Cause& cause, const Summary& run,
+                               const summary::MetricRef& slow, const Summary& reference,
+                               const summary::MetricRef& fast) {
+  if (cause.reason == "unknown") return "";
+  if (const auto limit = run.limit_in(slow.phase); limit && cause.reason == "limit")
+    return limit_clause(*limit);
+  if (cause.reason == "waits_for") {
+    const double trip = run.measured[cause.service].region_round_trip;
+    const bool is_far = trip > 0 && slow.value_in(run) - fast.value_in(reference) > 0.8 * trip &&
+                        !is_during_or_after_fault(slow.phase);
+    return cause.text + (is_far ? ", which means crossing regions" : "");
+  }
+  const Names& untraced = run.services[cause.service].untraced;
+  const std::string place =
+      (cause.reason == "queue"     ? "queueing for "
+       : cause.reason == "network" ? "on the network to "
+                                   : "in ") +
+      cause.service +
+      (cause.reason == "work" ? joined_by("or waiting for", wording::listed(untraced)) : "");
+  // Another part may have made up for some of the growth.
+  return fmt::format("{} spend {} {}{}",
+                     slow.kind.empty() ? "requests" : wording::operations_of_kind(slow.kind),
+                     cause.share > 1.25 ? "more time" : wording::duration(cause.length) + " more",
+                     place, misses_text(run, slow, reference, fast));
+}
 
 std::string harm_value_text(const summary::Harm& harm) {
   const std::string& unit = harm.kind().unit;

@@ -31,10 +31,7 @@ class OutcomeTable {
     add_metric("degraded", "degraded_fraction");
     if (run_.workloads.size() == 1)
       add_column("delivery p99", true, [&](const Requests& of) { return delivery_in(of.name); });
-    Names phases;
-    phases.reserve(rows_.size());
-    for (const Requests* each : rows_) phases.push_back(each->name);
-    add_gauge_columns(run_, gauges, phases, table_);
+    add_gauges(gauges);
     if (shown > max_workloads)
       table_.notes.push_back(fmt::format("and {} more", shown - max_workloads));
     Names notes;
@@ -101,6 +98,52 @@ class OutcomeTable {
       if (path == "availability" && cell.value < 0.99) cell.tone = Tone::bad;
       return cell;
     });
+  }
+
+  /// Adds the parts of a chain while the screen has room: their own metrics first, then the busiest
+  /// CPUs and thread pools, then rates.
+  void add_gauges(const std::vector<Gauge>& gauges) {
+    constexpr std::size_t screen_width = 100;
+    struct Column {
+      const Gauge* gauge;
+      std::vector<Cell> cells{};
+      double weight = 0;
+    };
+    std::vector<Column> columns;
+    for (const Gauge& gauge : gauges) {
+      Column own{&gauge};
+      for (const Requests* of : rows_) {
+        const Cell cell = service_cell(run_, run_.services[gauge.service], of->name, gauge.metric);
+        const BuiltinMetric* const builtin = find_builtin_metric(gauge.metric);
+        const std::string unit(builtin != nullptr ? name_of(builtin->unit) : cell.unit);
+        own.cells.push_back(
+            range_cell(cell.value, unit, unit == "fraction" ? wording::whole_percent : Format()));
+        own.weight = std::fmax(own.weight, cell.value);
+      }
+      const bool is_use = gauge.metric.ends_with("_utilisation");
+      if (own.weight < (!is_use ? 0.001 : (gauge.metric == "cpu_utilisation" ? 0.1 : 0.5)))
+        continue;
+      if (gauge.metric == "thread_utilisation") own.weight /= 2;
+      if (!is_use) own.weight = own.cells[0].unit == "rate" ? 0.3 : 2;
+      columns.push_back(own);
+    }
+    for (const Table plain = table_;; table_ = plain) {
+      for (const Column& each : columns) table_.add_column(each.gauge->title, each.cells, true);
+      const auto lightest = std::ranges::min_element(columns, {}, &Column::weight);
+      if (width() <= screen_width || lightest == columns.end() || lightest->weight > 1) return;
+      columns.erase(lightest);
+    }
+  }
+
+  std::size_t width() const {
+    std::size_t sum = 0;
+    for (std::size_t i = 0; i <= table_.columns.size(); ++i) {
+      std::size_t widest = i == 0 ? 0 : table_.columns[i - 1].size();
+      for (const Row& row : table_.rows)
+        widest = std::max(widest, (i == 0 ? row.title : row.cells[i - 1].text).size());
+      sum += widest + 2;
+    }
+    return sum;
   }
 
   /// The p99 of the slowest consumer, from publishing to processing.

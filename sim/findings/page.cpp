@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <utility>
 
 #include <fmt/ranges.h>
 
@@ -67,7 +68,7 @@ Names closing_facts(const Summary& run) {
   const auto counts_records = [](const Service& each) {
     return each.metrics.contains("lost_records");
   };
-  if (run.site_loss() == nullptr && loses_nodes(run) && !run.partial &&
+  if (run.site_loss() == nullptr && run.loses_nodes() && !run.partial &&
       run.total("lost_records") == 0 && std::ranges::any_of(run.services, counts_records)) {
     const std::string& risk = std::ranges::find_if(run.services, counts_records)->record_loss_risk;
     const double given_up = run.total("dead_letters");
@@ -148,10 +149,18 @@ Page page_of_run(const ComparedRun& run, const PageSetup& setup, bool with_detai
   // What a store lost is part of the answer, even if other findings leave it no room.
   for (const Finding& each : page.findings) {
     if (each.id == "no_lost_writes" && each.is_detail && summary.services.size() == 1 &&
-        loses_nodes(summary) && summary.site_loss() == nullptr)
+        summary.loses_nodes() && summary.site_loss() == nullptr)
       page.remarks.push_back(each.harm);
   }
-  add_clauses(summary, setup, "", page);
+  for (const Finding& each : findings_of_parts(summary, setup)) {
+    Findings& all = page.findings;
+    const auto is_bullet = [](const Finding& one) { return !one.is_detail && one.id != "note"; };
+    if (std::cmp_less(std::ranges::count_if(all, is_bullet), max_findings))
+      all.insert(std::ranges::find_if(all, &Finding::is_detail), each);
+    else
+      page.remarks.push_back(each.harm);
+  }
+  add_trends({run}, page.timelines);
   if (with_details) {
     page.details = phase_tables(summary);
     page.details.push_back(load_table(summary));
@@ -168,24 +177,27 @@ Page page_of_comparison(const ComparedRuns& runs, const std::vector<PageSetup>& 
     return std::ranges::all_of(
         setups, [&](const PageSetup& own) { return std::ranges::count(own.phrases, phrase) > 0; });
   };
-  const Comparison answer = compare_runs(runs);
+  const Comparison answer = compare_runs(runs, setups);
   const Names names = short_names(runs);
   Page page{"", setups[0], answer.findings};
   std::erase_if(page.setup.phrases, std::not_fn(is_shared));
   page.tables = {{"outcome", "", names, "", answer.table}};
-  add_gauge_rows(runs, setups, page);
+  for (const Finding& each : page.findings) {
+    if (each.id == "part" && each.is_detail) page.remarks.push_back(each.harm);
+  }
   bool all_served = true;
   for (std::size_t i = 0; i < runs.size(); ++i) {
-    add_clauses(runs[i].summary, setups[i], "in " + runs[i].name + ", ", page);
     page.timelines.push_back(timeline_of(runs[i].summary, names[i]));
     for (const Timeline::Line& line : page.timelines[i].lines) all_served &= missed(line) == 0;
   }
-  if (all_served && answer.leading) page.bars = {"bars", "", names, "", {*answer.leading}};
+  add_trends(runs, page.timelines);
+  // Without an event, only a backlog changes over time.
+  const auto& trend = page.timelines[0].trend;
+  const bool has_course = trend && (!runs[0].summary.faults.empty() || trend->unit == "duration");
+  if (all_served && !has_course && answer.leading)
+    page.bars = {"bars", "", names, "", {*answer.leading}};
 
-  Names conditions;
-  for (const Finding& each : page.findings) {
-    if (each.id == "conditions" && each.rank == Rank::caveat) conditions.push_back(each.harm);
-  }
+  const Names& conditions = answer.conditions;
   // Different systems differ in too many settings for a short screen.
   constexpr std::size_t three_lines = 280;
   const bool models_differ = std::ranges::any_of(settings, [](const auto& each) {

@@ -38,10 +38,18 @@ struct Timeline {
     std::string start, end;  ///< One word names each: "crash" and "restart".
     FAULTLINE_FIELDS(from, to, start, end)
   };
+  /// The course of a harm that fails no request. It is drawn instead of the lines.
+  struct Trend {
+    std::string title, unit;
+    std::vector<Measured> values;
+    FAULTLINE_FIELDS(title, unit, values)
+  };
   Measured from, to;
   std::vector<Line> lines{};   ///< The clients who were served least come first.
   std::vector<Span> faults{};  ///< The fault behind the worst episode comes first.
-  FAULTLINE_FIELDS(from, to, lines, faults)
+  std::optional<Trend> trend{};
+  std::string name{};  ///< It labels the run where several are drawn.
+  FAULTLINE_FIELDS(from, to, lines, faults, trend, name)
 };
 
 struct Page {

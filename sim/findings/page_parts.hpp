@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/findings/comparison/dimensions.hpp"
+#include "sim/findings/comparison/quantities.hpp"
 #include "sim/findings/page.hpp"
 
 namespace faultline::findings {
@@ -13,18 +13,13 @@ namespace faultline::findings {
 /// Shortens long names of runs to what tells them apart.
 Names short_names(const ComparedRuns& runs);
 Timeline timeline_of(const Summary& run, const std::string& name);
+/// Adds the course of the worst harm of any run to the timeline of each, unless requests failed.
+void add_trends(const ComparedRuns& runs, std::vector<Timeline>& timelines);
 /// The sum of the shares that were not served.
 double missed(const Timeline::Line& line);
 
 /// What clients saw, by phase. Without faults it is by kind of request, or by region.
 Table outcome_table(const Summary& run, const std::vector<Gauge>& gauges);
-/// Appends the gauges that tell something and fit on a screen. Each row has one of the `phases`.
-void add_gauge_columns(const Summary& run, const std::vector<Gauge>& gauges, const Names& phases,
-                       Table& table);
-/// Appends the gauges of compared runs, as they stood during the first fault if there is one.
-void add_gauge_rows(const ComparedRuns& runs, const std::vector<PageSetup>& setups, Page& page);
-/// Tells what the parts of a run did, after the words `lead`.
-void add_clauses(const Summary& run, const PageSetup& setup, const std::string& lead, Page& page);
 Table load_table(const Summary& run);
 /// All metrics by phase: of each workload, its kinds of requests, and each service.
 Tables phase_tables(const Summary& run);

@@ -1,4 +1,5 @@
-// Puts the findings of a run in order: the worst harm leads.
+// Puts the findings of a run in order: its harms as harms_of() ranks them, what else is bad, what
+// went well, and how the system usually behaves.
 #include <cmath>
 
 #include "sim/findings/topics.hpp"
@@ -6,120 +7,147 @@
 namespace faultline::findings {
 namespace {
 
+using summary::HarmClass, summary::RunHarm;
+
 class RunFindings {
  public:
   explicit RunFindings(const Summary& run) : run_(run) {
-    for (const Episode& each : run.diagnosis.episodes)
-      (each.is(SymptomKind::staleness) ? stale_
-       : is_slight(each)               ? slight_
-                                       : episodes_)
-          .push_back(&each);
+    for (const Episode& each : run.diagnosis.episodes) {
+      if (!is_detour(each, run))
+        (each.is(SymptomKind::staleness) ? stale_ : episodes_).push_back(&each);
+    }
   }
 
-  Findings all() {
-    // What the start of the system did comes after all else that went wrong.
-    const bool harmed = !episodes_.empty() && episodes_[0]->trigger.kind != "start";
-    const Episode& worst = harmed ? *episodes_[0] : summary::nothing<Episode>();
-    const bool is_outage = worst.symptom.outage > 1 ||
-                           (worst.is(SymptomKind::latency) && worst.symptom.full_outage > 1);
-    const double failures =
-        is_outage || worst.is(SymptomKind::errors) ? worst.symptom.affected.value_or(0) : 0;
-    const auto served = finding_of_availability(run_, episodes_);
-    const auto aborts = finding_of_aborts(run_, harmed ? 0.01 : 0.001);
-    const bool data_may_lead = !worst.limit && !aborts && !(served && served->tone == Tone::bad);
-    // How a system usually behaves is the answer only if nothing disturbed it.
-    const Rank usual = harmed || !run_.faults.empty() ? Rank::detail : Rank::overview;
-    // A hot partition or an idle consumer explains a lag that no fault caused.
-    const Rank remark = harmed && !(worst.is(SymptomKind::lag) && run_.faults.empty())
-                            ? Rank::detail
-                            : Rank::remark;
-
-    for (const Finding& each : findings_of_setup(run_))
-      add(each, Rank::incomplete, Rank::incomplete);
-    if (harmed) add_episode(0, Rank::episode);
-    const Rank beside_worst = harmed ? Rank::episode : Rank::harm;
-    add(aborts, harmed ? Rank::further_harm : Rank::harm, Rank::harm);
-    add(served, Rank::harm, served && served->id == "median_rise" ? Rank::detail : Rank::remark);
-    const Findings monitored =
-        findings_of_monitors(run_, is_outage && failures >= 10 ? INFINITY : failures);
-    const bool has_anomaly = std::ranges::count(monitored, Tone::bad, &Finding::tone) > 0;
-    const double stale = stale_.empty() ? 0 : stale_[0]->symptom.affected.value;
-    const double anomalies = run_.total("lost_writes").value_or(0) + (is_outage ? 0 : stale);
-    if (const auto losses = finding_of_losses(run_);
-        losses && (!has_anomaly || !losses->of.empty() || losses->tone == Tone::bad)) {
-      add(losses, data_may_lead && anomalies >= failures ? Rank::data : beside_worst,
-          run_.faults.empty() || (loses_nodes(run_) && hits_a_store()) ? Rank::overview
-                                                                       : Rank::detail);
-    }
-    const auto own_writes = finding_of_own_writes(run_, stale_);
-    const Rank answer = data_may_lead && !is_outage ? Rank::data : beside_worst;
-    add(own_writes, answer, answer);
-    const auto consistency = finding_of_consistency(run_, stale_);
-    add(consistency,
-        own_writes && (own_writes->tone == Tone::bad || stale == 0)           ? Rank::detail
-        : consistency && consistency->id == "stale_reads" && is_trickle(run_) ? Rank::trifle
-        : data_may_lead && !is_outage && !(stale < worst.symptom.affected)    ? Rank::data
-                                                                              : Rank::harm,
-        Rank::overview);
-    for (const Finding& each : monitored) {
-      const bool leads = !worst.limit && (failures < 10 || each.rank == Rank::anomaly);
-      // The episode has told what blocked that service, and a repair shows only in stale reads.
-      const bool is_told = each.rank != Rank::anomaly &&
-                           std::ranges::count(worst.reasons, each.of, &summary::Cause::service) > 0;
-      const bool is_unseen = run_.measured.contains(each.of) && loses_nodes(run_) && stale == 0;
-      if (each.rank != Rank::caveat && (each.tone == Tone::bad || !run_.cost))
-        add(each, leads ? Rank::anomaly : (is_told ? Rank::detail : Rank::side_effect),
-            is_unseen ? Rank::detail : remark);
-    }
-    for (const Finding& each : findings_of_shards(run_)) found_.push_back(each);
-    for (const Finding& each : findings_of_replicas(run_))
-      add(each, harmed ? Rank::side_effect : Rank::overload,
-          stale > 0 ? Rank::remark : Rank::detail);
-    for (const Finding& each : findings_of_tcp(run_)) add(each, Rank::side_effect, Rank::detail);
-    add(finding_of_rejections(run_), Rank::remark, Rank::remark);
-    for (std::size_t i = harmed ? 1 : 0; i < std::min<std::size_t>(episodes_.size(), 3); ++i) {
-      const Episode& each = *episodes_[i];
-      const bool is_minor = !each.is(SymptomKind::lag) && each.symptom.affected < failures / 100;
-      const bool is_echo = each.is(SymptomKind::latency) && !(each.symptom.outage > 0) &&
-                           failures >= 10 && each.trigger.fault == worst.trigger.fault;
-      add_episode(i, is_minor || is_echo ? Rank::detail : Rank::harm);
-    }
-    for (const Episode* each : slight_)
-      add(findings_of_episode(*each, run_.workloads.size() > 1)[0], Rank::detail, Rank::detail);
-    add(finding_of_latency(run_), usual, usual);
-    const bool is_always_overloaded = run_.faults.empty() || !run_.extrapolation.overloaded.empty();
-    add(finding_of_bottleneck(run_, episodes_),
-        is_always_overloaded ? Rank::overload : Rank::side_effect, usual);
-    add(finding_of_ratio(run_), Rank::further_harm, usual);
-    if (!harmed) add(finding_of_slowest_hop(run_), usual, usual);
-    // Of a whole design, load and latency come before the details of its parts.
-    for (const Finding& each : monitored) {
-      if (each.rank != Rank::caveat && each.tone != Tone::bad && run_.cost) add(each, usual, usual);
-    }
-    add(finding_of_cost(run_), Rank::detail, Rank::detail);
-
-    // That a store passed its checks is no comfort beside what a monitor found.
-    std::erase_if(found_, [&](const Finding& each) {
-      return has_anomaly && each.tone == Tone::good && each.chart == "consistency";
-    });
-    cold_sort(found_, {},
-              [](const Finding& each) { return each.is_detail ? Rank::detail : each.rank; });
-    mark_details();
-    for (const Finding& each : monitored) {
-      if (each.rank != Rank::caveat || found_.empty()) continue;
-      const auto about = std::ranges::find_if(found_, [&](const Finding& other) {
-        return other.of == each.of && other.rank != Rank::anomaly && !other.is_detail;
-      });
-      (about == found_.end() ? found_.front() : *about).caveats += " " + each.harm;
+  Findings of_harms() {
+    for (const RunHarm& each : harms_) {
+      if (!each.is_trifle) tell(each);
     }
     return found_;
   }
 
+  /// What is bad comes first. A finding that a harm has told is left out.
+  Findings remarks() {
+    const std::size_t told = of_harms().size();
+    add_warnings();
+    add_remarks();
+    add(finding_of_ratio(run_));
+    return {found_.begin() + static_cast<std::ptrdiff_t>(told), found_.end()};
+  }
+
+  Findings all() {
+    for (const Finding& each : findings_of_setup(run_)) add(each);
+    of_harms();
+    if (const auto limit = finding_of_bottleneck(run_, episodes_);
+        limit && limit->tone == Tone::bad)
+      add(limit);
+    add_warnings();
+    const auto served = finding_of_availability(run_, episodes_);
+    add(served, served && served->id == "median_rise");
+    add(finding_of_own_writes(run_, stale_));
+    add_remarks();
+    // That a store lost nothing is no comfort beside what a monitor found.
+    if (std::ranges::count(findings_of_monitors(run_), Tone::bad, &Finding::tone) == 0)
+      add(finding_of_losses(run_), !run_.faults.empty() && !(run_.loses_nodes() && hits_a_store()));
+    // How a system usually behaves is the answer only if nothing disturbed it.
+    const bool is_disturbed = !episodes_told_.empty() || !run_.faults.empty();
+    for (const auto& each :
+         {finding_of_latency(run_), finding_of_bottleneck(run_, episodes_), finding_of_ratio(run_)})
+      add(each, is_disturbed);
+    if (episodes_told_.empty()) add(finding_of_slowest_hop(run_), is_disturbed);
+    for (const RunHarm& each : harms_) tell(each);
+    add(finding_of_consistency(run_, stale_), true);
+    for (const Finding& each : findings_of_monitors(run_)) add(each, is_disturbed);
+    const std::size_t shown = found_.size();
+    for (const Episode& each : run_.diagnosis.episodes) {
+      if (!each.is(SymptomKind::staleness)) add_episode(each);
+    }
+    for (const auto& each : {finding_of_aborts(run_, 0.001), finding_of_cost(run_)}) add(each);
+    for (std::size_t i = shown; i < found_.size(); ++i) found_[i].is_detail = true;
+    return arranged();
+  }
+
  private:
-  /// Clients of a lost node go to another zone. That they were all served is the answer.
-  bool is_slight(const Episode& each) const {
-    return each.is(SymptomKind::latency) && !each.limit && !(each.symptom.outage > 0) &&
-           loses_nodes(run_) && each.symptom.value - each.symptom.usual < 0.005;
+  void tell(const RunHarm& harm) {
+    const std::string& metric = harm.quantity.path;
+    if (harm.cause.reason == "monitor") {
+      for (const Finding& each : findings_of_monitors(run_)) {
+        if (each.of == harm.quantity.of && quotes(each, metric)) add(each);
+      }
+    } else if (harm.group == HarmClass::loss) {
+      add(finding_of_losses(run_));
+    } else if (metric == "missed_own_writes") {
+      add(finding_of_own_writes(run_, stale_));
+    } else if (harm.group == HarmClass::wrong_answers) {
+      add(finding_of_consistency(run_, stale_),
+          std::ranges::count(found_, "own_writes", &Finding::id) > 0);
+    } else if (harm.episode != nullptr) {
+      add_episode(*harm.episode);
+    } else if (metric == "aborts") {
+      add(finding_of_aborts(run_, 0.001));
+    } else if (metric == "availability") {
+      add(finding_of_availability(run_, episodes_));
+    } else if (harm.group == HarmClass::slowness) {
+      auto served = finding_of_availability(run_, episodes_);
+      const Finding own = finding_of_slowness(run_, harm);
+      if (!served || served->id != "stayed_available" || served->of != own.of) served = own;
+      if (served->cause.empty()) served->cause = own.cause;
+      // The table has the numbers, so the finding is needed only for a new cause.
+      add(served, harm.cause.reason == "limit" &&
+                      std::ranges::count(found_, "episode_limit", &Finding::id) > 0);
+    } else if (harm.group == HarmClass::backlog) {
+      for (const Finding& each : findings_of_replicas(run_)) {
+        if (each.id == "apply_backlog" && each.of == harm.quantity.of) add(each);
+      }
+    }
+    if (!harm.is_trifle) harms_told_ = found_.size();
+  }
+
+  bool quotes(const Finding& finding, const std::string& metric) const {
+    const Service& service = run_.services[finding.of];
+    return std::ranges::any_of(service.findings, [&](const summary::MonitorFinding& each) {
+      return std::ranges::count(each.quotes, metric) > 0 &&
+             service.filled_in(each, service.all()) == finding.harm;
+    });
+  }
+
+  /// Adds what is bad without being a harm of its own.
+  void add_warnings() {
+    for (const Finding& each : findings_of_monitors(run_)) {
+      // A harm has told what blocked that service.
+      const auto has_told = [&](const RunHarm& harm) {
+        return harm.episode != nullptr && !harm.is_trifle &&
+               std::ranges::count(harm.episode->reasons, each.of, &summary::Cause::service) > 0;
+      };
+      if (each.tone == Tone::bad) add(each, std::ranges::any_of(harms_, has_told));
+    }
+    for (const Finding& each : findings_of_replicas(run_)) {
+      if (each.tone == Tone::bad) add(each);
+    }
+    for (const Finding& each : findings_of_shards(run_)) {
+      if (each.id == "resharding") add(each);
+    }
+    if (const auto ratio = finding_of_ratio(run_); ratio && ratio->tone == Tone::bad) add(ratio);
+  }
+
+  /// Beside a harm, a plain remark is shown only if it is about the service that has the harm or
+  /// caused it. Only one model gets a word before the usual behaviour does.
+  void add_remarks() {
+    const auto is_unrelated = [&](const Finding& each) {
+      return harms_told_ > 0 && std::ranges::none_of(harms_, [&](const RunHarm& harm) {
+               return harm.group != HarmClass::failures && !harm.is_trifle &&
+                      (harm.quantity.of == each.of || harm.cause.service == each.of);
+             });
+    };
+    add(finding_of_rejections(run_));
+    for (const Finding& each : findings_of_shards(run_)) add(each);
+    for (const Finding& each : findings_of_monitors(run_)) {
+      if (each.tone == Tone::bad || is_unrelated(each) || run_.cost) continue;
+      add(each);
+      if (run_.services.size() > 2) break;
+    }
+    for (const Finding& each : findings_of_replicas(run_))
+      add(each, harms_told_ == 0 || is_unrelated(each));
+    for (const Finding& each : findings_of_tcp(run_)) add(each, true);
   }
 
   bool hits_a_store() const {
@@ -130,35 +158,49 @@ class RunFindings {
     });
   }
 
-  /// A third finding is shown only if all three take about seven lines, or if it alone says why
-  /// requests failed.
-  void mark_details() {
+  /// Puts details last. A third finding that is no harm is shown only if all three take about seven
+  /// lines, and there is no table of causes.
+  Findings arranged() {
     constexpr std::size_t max_length = 640;
-    // A table of causes takes the room of a third finding.
+    const auto harms = static_cast<std::size_t>(
+        std::ranges::count(std::span(found_).first(harms_told_), false, &Finding::is_detail));
+    cold_sort(found_, {}, &Finding::is_detail);
     std::size_t length = causes_table(run_).rows.empty() ? 0 : max_length;
     for (std::size_t i = 0; i < found_.size(); ++i) {
-      Finding& each = found_[i];
-      length += each.text().size();
-      const bool tells_failures = i > 0 && each.rank == Rank::episode &&
-                                  found_[i - 1].rank < Rank::episode && !episodes_.empty() &&
-                                  episodes_[0]->is(SymptomKind::errors);
-      each.is_detail = i > 0 && (each.is_detail || each.rank == Rank::detail || i >= max_findings ||
-                                 (i > 1 && length > max_length && !tells_failures));
+      length += found_[i].text().size();
+      found_[i].is_detail = i > 0 && (found_[i].is_detail || i >= max_findings ||
+                                      (i > 1 && i >= harms && length > max_length));
     }
+    for (const Finding& each : caveats_of_monitors(run_)) {
+      const auto about = std::ranges::find_if(
+          found_, [&](const Finding& other) { return other.of == each.of && !other.is_detail; });
+      if (!found_.empty())
+        (about == found_.end() ? found_.front() : *about).caveats += " " + each.harm;
+    }
+    return found_;
   }
 
-  void add(std::optional<Finding> finding, Rank if_bad, Rank otherwise) {
+  /// A finding stands where it is added first.
+  void add(std::optional<Finding> finding, bool is_detail = false) {
     if (!finding) return;
-    finding->rank = finding->tone == Tone::bad ? if_bad : otherwise;
-    found_.push_back(*finding);
+    finding->is_detail |= is_detail;
+    const auto is_same = [&](const Finding& other) {
+      return other.id == finding->id && other.of == finding->of &&
+             (other.harm == finding->harm || other.id == "median_rise");
+    };
+    if (std::ranges::none_of(found_, is_same)) found_.push_back(*finding);
   }
 
   /// Unless an earlier one has said the same: its limit, or all of it for another workload.
-  void add_episode(std::size_t position, Rank rank) {
-    const Episode& episode = *episodes_[position];
+  void add_episode(const Episode& episode) {
+    constexpr std::size_t max_episodes = 3;
+    if (episodes_told_.size() >= max_episodes || std::ranges::count(episodes_told_, &episode) > 0)
+      return;
+    const Episodes before = episodes_told_;
+    episodes_told_.push_back(&episode);
     Findings own = findings_of_episode(episode, run_.workloads.size() > 1);
     bool is_first_of_fault = true;
-    for (const Episode* earlier : std::span(episodes_).first(position)) {
+    for (const Episode* earlier : before) {
       if (earlier->limit && episode.limit && earlier->limit->is_same(*episode.limit)) own.resize(1);
       is_first_of_fault &= earlier->trigger.fault != episode.trigger.fault;
       if (own.size() > 1 || !is_alike(*earlier, episode)) continue;
@@ -167,7 +209,7 @@ class RunFindings {
         told->caveats.insert(0, " It hit " + episode.of + " as well.");
       return;
     }
-    if (position == 0 && !episode.is(SymptomKind::lag)) own[0].caveats += spared(episode);
+    if (before.empty() && !episode.is(SymptomKind::lag)) own[0].caveats += spared(episode);
     if (is_first_of_fault) {
       const bool failed = episode.is(SymptomKind::errors) ||
                           run_.services[episode.of].all().numbers("redeliveries") > 0;
@@ -178,14 +220,14 @@ class RunFindings {
     if (own.size() > 1 && episode.limit->has_room && !episode.reasons.empty() &&
         !episode.causes.empty())
       own[1].is_detail = at_limit == episode.causes.end() || at_limit->share < 0.1;
-    for (const Finding& each : own) add(each, rank, Rank::overview);
+    for (const Finding& each : own) add(each);
   }
 
   static bool is_alike(const Episode& earlier, const Episode& later) {
     const auto story = [](const Episode& each) {
       return std::tuple(each.trigger.kind, each.trigger.from.value_or(0),
                         trigger_text(each.trigger, 0), each.symptom.kind,
-                        each.reasons.empty() ? "" : each.reasons[0].text);
+                        each.reasons.empty() ? "" : each.reasons[0].text, each.filled.has_value());
     };
     return story(earlier) == story(later) && later.length >= 0.8 * earlier.length &&
            later.length <= 2 * earlier.length && later.symptom.value >= 0.8 * earlier.symptom.value;
@@ -212,20 +254,19 @@ class RunFindings {
   }
 
   const Summary& run_;
-  Episodes episodes_;  ///< but for the following
+  std::vector<RunHarm> harms_ = harms_of(run_);
+  Episodes episodes_;  ///< They are neither stale reads nor detours.
   Episodes stale_;
-  Episodes slight_;
+  Episodes episodes_told_;
+  std::size_t harms_told_ = 0;  ///< So many findings end with the last harm.
   Findings found_;
 };
 
 }  // namespace
 
-bool is_trickle(const Summary& run) {
-  return std::ranges::none_of(run.workloads, [](const Workload& each) {
-    return (each.stalest_phase().stale_fraction > 0.001 && each.all().stale_reads >= 3) ||
-           each.all().staleness.time_max > 0.1;
-  });
-}
+Findings findings_of_harms(const Summary& run) { return RunFindings(run).of_harms(); }
+
+Findings remarks_of_run(const Summary& run) { return RunFindings(run).remarks(); }
 
 Findings whole_findings_of_run(const Summary& run) { return RunFindings(run).all(); }
 

@@ -1,4 +1,5 @@
 // What models report of their own services: the findings of monitors, and declared metrics.
+#include "sim/findings/page_parts.hpp"
 #include "sim/findings/topics.hpp"
 #include "sim/summary/guesses.hpp"
 
@@ -133,43 +134,88 @@ std::optional<Finding> ratio_finding(const Summary& run, const std::string& metr
   return finding(facts);
 }
 
-}  // namespace
-
-Findings findings_of_monitors(const Summary& run, double unserved) {
-  std::vector<std::pair<std::size_t, Finding>> ranked;
-  for (const Service& service : run.services) {
-    std::size_t rank = 0;
-    for (const summary::MonitorFinding& each : service.findings) {
-      Monitored facts{service.name, each.metric, service.filled_in(each, service.all()), each.tone,
-                      each.quotes};
-      for (const std::string& metric : each.quotes)
-        facts.values[metric] = service.all().numbers(metric);
-      // Its own timeout, and those of the services that process its records.
-      Names timeouts{service_pointer(service.name, "timeout")};
-      for (const std::string& called : service.upstream)
-        timeouts.push_back(service_pointer(called, "timeout"));
-      if (each.rests_on_timeouts) facts.timeouts = run.guesses.among(timeouts);
-      Finding found = finding(facts);
-      if (each.caveat) found.rank = Rank::caveat;
-      // Among equals, those that count something, such as losses, come first.
-      const bool counts = !each.quotes.empty() && service.metrics[each.quotes[0]].type == "counter";
-      if (counts && each.tone == Tone::bad &&
-          (facts.values[each.quotes[0]] >= unserved ||
-           summary::harm_kinds()[each.quotes[0]].kind == "loss"))
-        found.rank = Rank::anomaly;
-      rank += 2;
-      ranked.emplace_back(rank - (counts ? 1 : 0), std::move(found));
-    }
-  }
-  cold_sort(ranked, {}, [](const auto& each) { return each.first; });
-  Findings findings;
-  for (auto& each : ranked) findings.push_back(std::move(each.second));
-  return findings;
+Finding monitored(const Summary& run, const Service& service, const summary::MonitorFinding& own) {
+  Monitored facts{service.name, own.metric, service.filled_in(own, service.all()), own.tone,
+                  own.quotes};
+  for (const std::string& metric : own.quotes) facts.values[metric] = service.all().numbers(metric);
+  // Its own timeout, and those of the services that process its records.
+  Names timeouts{service_pointer(service.name, "timeout")};
+  for (const std::string& called : service.upstream)
+    timeouts.push_back(service_pointer(called, "timeout"));
+  if (own.rests_on_timeouts) facts.timeouts = run.guesses.among(timeouts);
+  return finding(facts);
 }
 
-bool has_cache(const Summary& run) {
-  return std::ranges::any_of(
-      run.services, [](const Service& each) { return each.all().numbers("hit_ratio").known(); });
+Findings monitored(const Summary& run, bool caveats) {
+  Findings found;
+  for (std::size_t place = 0, left = 1; left > 0; ++place) {
+    left = 0;
+    for (const Service& service : run.services) {
+      if (place >= service.findings.size()) continue;
+      ++left;
+      if (service.findings[place].caveat == caveats)
+        found.push_back(monitored(run, service, service.findings[place]));
+    }
+  }
+  return found;
+}
+
+/// Says why an overloaded server serves far less than its capacity, or nothing if none does.
+std::string collapse_clause(const Summary& run) {
+  const Requests& worst = run.workloads.front().worst_phase();
+  const auto limit = run.limit_in(worst.name);
+  if (!limit || limit->resource != "cpu") return "";
+  const auto& server = run.services[limit->of].phases[worst.name].numbers;
+  // The slowest success shows about where the timeout lies.
+  const double time = server("queue_time") + server("service_time");
+  if (!(server("shed").known() &&
+        worst.goodput < 0.75 * server("request_rate") * (1 - server("shed_ratio")) &&
+        time > 0.4 * worst.latency.max.value_or(0)))
+    return "";
+  return fmt::format(
+      "requests queued beyond their timeout, so {} worked on answers that nobody waited for "
+      "(threads, queue)",
+      limit->of);
+}
+
+/// The retries of tiers that call one another multiply.
+std::string retries_clause(const Summary& run) {
+  Names tiers;
+  double calls = 1;
+  for (const Service& each : run.services) {
+    const double retries =
+        each.phases[run.workloads.front().worst_phase().name].numbers("retries_per_request");
+    if (!(retries > 0.05)) continue;
+    tiers.push_back(each.name);
+    calls *= 1 + retries;
+  }
+  return tiers.size() < 2 ? ""
+                          : fmt::format("the retries of {} multiplied each request into {} calls",
+                                        wording::listed(tiers), wording::rounded(calls, 2));
+}
+
+}  // namespace
+
+Findings findings_of_monitors(const Summary& run) { return monitored(run, false); }
+
+Findings caveats_of_monitors(const Summary& run) { return monitored(run, true); }
+
+Findings findings_of_parts(const Summary& run, const PageSetup& setup) {
+  Names clauses;
+  for (const auto& [service, metric, title] : setup.clauses) {
+    const Cell cell = service_cell(run, run.services[service], "all", metric);
+    if (const std::size_t mark = title.find("{}"); cell.value > 0 && mark != std::string::npos)
+      clauses.push_back(
+          std::string(title).replace(mark, 2, range_cell(cell.value, cell.unit).text));
+  }
+  if (!setup.gauges.empty())
+    clauses.insert(clauses.end(), {collapse_clause(run), retries_clause(run)});
+  Findings found;
+  for (const std::string& each : clauses) {
+    if (!each.empty())
+      found.push_back({.harm = wording::sentence(each), .chart = "metrics", .id = "part"});
+  }
+  return found;
 }
 
 std::optional<Finding> finding_of_rejections(const Summary& run) {

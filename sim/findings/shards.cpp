@@ -23,8 +23,7 @@ struct Resharded {
     Finding found{.harm = fmt::format(
                       "The service {} began to go {}, and keys had yet to move when the run ended.",
                       service, change),
-                  .chart = "latency",
-                  .rank = Rank::harm};
+                  .chart = "latency"};
     if (move.to.known()) {
       found.time = {move.from, move.to};
       found.harm = fmt::format(
@@ -32,6 +31,8 @@ struct Resharded {
           whole_percent(move.moved), move.unit == "shard" ? "keys" : "data",
           wording::duration(move.to - move.from),
           bytes.known() ? " for " + wording::bytes(bytes) + " (row_size, move_rate)" : "");
+      if (const std::string excess = excess_move_text(move); !excess.empty())
+        found.cause = wording::sentence(excess);
     }
     if (move.before.p99 > 0 && move.during.p99 > 0) {
       found.caveats = fmt::format(
@@ -65,8 +66,7 @@ struct ScatterGather {
                             wording::rounded(fan_out.shards, fan_out.shards < 100 ? 2 : 4),
                             wording::duration(fan_out.median_of_all),
                             wording::duration(fan_out.median_of_one)),
-        .chart = "latency",
-        .rank = Rank::remark};
+        .chart = "latency"};
     if (fan_out.slowest_in > 0.4 + 1 / fan_out.shards)
       found.cause = fmt::format("In {} of them that was {}.", whole_percent(fan_out.slowest_in),
                                 fan_out.slowest);
@@ -103,6 +103,15 @@ std::string why_hot(const summary::HotShard& hot) {
 }
 
 }  // namespace
+
+std::string excess_move_text(const summary::Resharding& move) {
+  const double needed =
+      std::abs(move.after.size - move.before.size) / std::fmax(move.after.size, move.before.size);
+  if (move.unit != "shard" || !(move.moved > 1.5 * needed)) return "";
+  return fmt::format(
+      "only {} had to move, but keys also changed places among the other shards (partitioner)",
+      whole_percent(needed));
+}
 
 std::string hot_shard_text(const summary::HotShard& hot) {
   return fmt::format(" The hot shard {}, one of {:g}, took {} of the requests: {}.", hot.shard,
@@ -148,11 +157,9 @@ Findings findings_of_shards(const Summary& run) {
     const bool is_idle =
         busiest.empty() || busiest[0].of != service || busiest[0].utilisation < 0.5;
     if (hot && !is_limit)
-      found.push_back(identified({.harm = hot_shard_text(*hot).substr(1),
-                                  .chart = "load",
-                                  .rank = Rank::remark,
-                                  .is_detail = is_idle},
-                                 "hot_shard", *hot, service));
+      found.push_back(identified(
+          {.harm = hot_shard_text(*hot).substr(1), .chart = "load", .is_detail = is_idle},
+          "hot_shard", *hot, service));
     if (fan_out) found.push_back(finding(ScatterGather{service, *fan_out}));
   }
   return found;

@@ -86,6 +86,37 @@ Names short_names(const ComparedRuns& runs) {
   return names;
 }
 
+void add_trends(const ComparedRuns& runs, std::vector<Timeline>& timelines) {
+  std::optional<summary::RunHarm> worst;
+  for (const ComparedRun& run : runs) {
+    if (!run.summary.trends) return;
+    for (const summary::RunHarm& each : harms_of(run.summary)) {
+      const bool has_course = each.group != summary::HarmClass::loss && each.harm != "checks" &&
+                              each.cause.reason != "monitor";
+      if (has_course && !each.is_trifle && (!worst || each.group < worst->group)) worst = each;
+    }
+  }
+  if (!worst || worst->group == summary::HarmClass::failures) return;
+  const auto& [of, path, phase, kind] = worst->quantity;
+  const bool is_stale = worst->group == summary::HarmClass::wrong_answers;
+  const bool is_median = path == "latency.p50" && kind.empty();
+  auto [series, title] =
+      is_stale    ? std::pair<std::string, std::string>("stale_fraction", "stale reads")
+      : is_median ? std::pair<std::string, std::string>("latency_p50", "p50 latency")
+                  : std::pair<std::string, std::string>("latency_p99", "p99 latency");
+  if (worst->group == summary::HarmClass::backlog) {
+    series = path == "replication_lag_max" ? "replication_lag" : path;
+    title = "lag of " + shortened(of);
+  }
+  for (std::size_t i = 0; i < runs.size(); ++i) {
+    std::vector<Measured> values = runs[i].summary.trends.value_or(summary::Trends())(of)(series);
+    // A result leaves out a series that is zero throughout.
+    if (values.empty() && !timelines[i].lines.empty())
+      values.assign(timelines[i].lines[0].served.size(), 0);
+    timelines[i].trend = {title, is_stale ? "fraction" : "duration", values};
+  }
+}
+
 double missed(const Timeline::Line& line) {
   double sum = 0;
   for (const Measured& share : line.served) sum += 1 - share.value_or(1);
@@ -94,7 +125,7 @@ double missed(const Timeline::Line& line) {
 
 Timeline timeline_of(const Summary& run, const std::string& name) {
   constexpr std::size_t max_lines = 3;
-  Timeline timeline{run.warmup, run.duration};
+  Timeline timeline{.from = run.warmup, .to = run.duration, .name = name};
   auto& lines = timeline.lines;
   for (const Workload& workload : run.workloads) {
     if (run.workloads.size() > 1 && workload.all().operations < 10) continue;

@@ -10,12 +10,11 @@
 
 #include "sim/core/cold_sort.hpp"
 #include "sim/findings/clauses.hpp"
-#include "sim/findings/table.hpp"
+#include "sim/findings/page.hpp"
 
 namespace faultline::findings {
 
 using Episodes = std::vector<const Episode*>;
-using Rank = Finding::Rank;
 
 /// Those of `records` for which `value_of` is known, the highest first.
 template <class Record, class ValueOf>
@@ -31,14 +30,6 @@ std::vector<const Record*> ranking(const summary::Named<Record>& records, ValueO
 /// A workload's name, if the run has others.
 inline std::string among_several(const Summary& run, const Workload& workload) {
   return run.workloads.size() > 1 ? workload.name : "";
-}
-
-/// Whether a fault took nodes away, and so put replication to the test.
-inline bool loses_nodes(const Summary& run) {
-  return std::ranges::any_of(run.faults, [](const summary::Fault& each) {
-    return each.kind == "crash" || each.kind == "partition" || each.kind == "pause" ||
-           each.kind == "region_outage" || each.kind == "random_crashes";
-  });
 }
 
 /// " for shoppers" of "for" and "shoppers"; empty without a name.
@@ -66,6 +57,8 @@ template <class T>
 std::string with_setting(const T& event) {
   return event.text + (event.setting.empty() ? "" : " (" + event.setting + ")");
 }
+/// Says that far more keys moved than had to, as a clause. Otherwise it is empty.
+std::string excess_move_text(const summary::Resharding& move);
 /// A sentence with a trailing blank. `affected`: whom the episode hit, if not all.
 std::string blocked_shards_text(const Episode& episode, const std::string& affected);
 
@@ -79,9 +72,14 @@ bool is_brief(const std::string& text);
 Findings with_notes_apart(const Findings& findings);
 /// The findings of a run before their notes are set apart.
 Findings whole_findings_of_run(const Summary& run);
+/// Those of them that tell of its harms, without trifles.
+Findings findings_of_harms(const Summary& run);
+/// What the models and the shards of a run say beside its harms.
+Findings remarks_of_run(const Summary& run);
 
 /// `episodes`: all but those of staleness. Each finding leaves out what an episode tells.
 std::optional<Finding> finding_of_availability(const Summary& run, const Episodes& episodes);
+Finding finding_of_slowness(const Summary& run, const summary::RunHarm& harm);
 std::optional<Finding> finding_of_bottleneck(const Summary& run, const Episodes& episodes);
 /// Of the workload in which conflicts aborted the largest share, if that is at least `min_share`.
 std::optional<Finding> finding_of_aborts(const Summary& run, double min_share);
@@ -102,16 +100,15 @@ std::optional<Finding> finding_of_ratio(const Summary& run);
 std::optional<Finding> finding_of_cost(const Summary& run);
 /// Why the run does not answer its question: it was cut short, or its fault hit nothing.
 Findings findings_of_setup(const Summary& run);
-/// The most important of each service, then the second of each, and so on. A count has the rank
-/// `anomaly` if it is one of losses, or outweighs the requests that were `unserved`.
-Findings findings_of_monitors(const Summary& run, double unserved = 0);
+/// The most important of each service, then the second of each, and so on.
+Findings findings_of_monitors(const Summary& run);
+/// How the real system would have behaved otherwise. These join another finding.
+Findings caveats_of_monitors(const Summary& run);
+/// What the parts of a chain did.
+Findings findings_of_parts(const Summary& run, const PageSetup& setup);
 Findings findings_of_replicas(const Summary& run);
 /// Without the hot shard of a service that is a limit, which goes with that limit.
 Findings findings_of_shards(const Summary& run);
 Findings findings_of_tcp(const Summary& run);
-/// Whether hardly any reads were stale, and those only by a moment.
-bool is_trickle(const Summary& run);
-/// Whether any service has a hit ratio.
-bool has_cache(const Summary& run);
 
 }  // namespace faultline::findings

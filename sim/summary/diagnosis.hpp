@@ -131,9 +131,9 @@ struct Symptom {
 
 /// Why some requests of an episode were not served. Its `text` is the model's own.
 struct Cause {
-  std::string service, reason, text, setting;
-  Measured affected, share;
-  Measured length;  ///< if it is a stage of an outage
+  std::string service{}, reason{}, text{}, setting{};
+  Measured affected{}, share{};
+  Measured length{};  ///< if it is a stage of an outage
   FAULTLINE_FIELDS(service, reason, text, setting, affected, share, length)
 };
 

@@ -303,6 +303,13 @@ Measured Summary::capacity() const {
   return owner.consumes.empty() && !owner.apply_backlog ? goodput : Measured::unknown;
 }
 
+bool Summary::loses_nodes() const {
+  return std::ranges::any_of(faults, [](const Fault& each) {
+    return each.kind == "crash" || each.kind == "partition" || each.kind == "pause" ||
+           each.kind == "region_outage" || each.kind == "random_crashes";
+  });
+}
+
 const Fault* Summary::site_loss() const {
   for (const Fault& each : faults) {
     const std::string target = each.first_target();

@@ -110,6 +110,10 @@ struct Workload {
     Path p50, p99;
     FAULTLINE_FIELDS(p50, p99)
   };
+  struct PathsOfPhase : Paths {
+    Keyed<Paths> kinds;
+    FAULTLINE_FIELDS(p50, p99, kinds)
+  };
   struct Timeline {
     Names places;
     std::vector<Measured> served;
@@ -124,7 +128,7 @@ struct Workload {
   std::vector<OutageGroup> outages;  ///< with those of sides
   std::vector<Recovery> recoveries;
   std::vector<Timeline> timeline;
-  Keyed<Paths> latency_by_hop;
+  Keyed<PathsOfPhase> latency_by_hop;
   Keyed<Intervals> intervals;  ///< The confidence intervals within one run are by phase.
   Measured ended_at, deadline;
   FAULTLINE_FIELDS(target, phases, outages, recoveries, timeline, latency_by_hop, intervals,
@@ -301,6 +305,9 @@ struct TcpStall {
   FAULTLINE_FIELDS(from, to, healed, length, ongoing)
 };
 
+/// The course of some metrics in equal steps, by workload or service and by metric.
+using Trends = Keyed<Keyed<std::vector<Measured>>>;
+
 struct Summary {
   struct Phase {
     std::string name;
@@ -354,12 +361,13 @@ struct Summary {
   Extrapolation extrapolation;
   Tcp tcp;
   std::optional<Prices> cost;
+  std::optional<Trends> trends;
   Guesses guesses;
   /// Of an imported scenario, by service: whether a failed call is a "miss" or an "error".
   Keyed<std::string> on_failure;
   FAULTLINE_FIELDS(duration, warmup, trials, resamples, phases, faults, idle_faults,
                    faults_not_fired, partial, workloads, services, checks, measured, diagnosis,
-                   bottlenecks, resources, extrapolation, tcp, cost)
+                   bottlenecks, resources, extrapolation, tcp, cost, trends)
 
   /// The sum of a metric of the whole run over all services. Lost and rolled-back writes include
   /// those that were never stored. It is unknown if no service counts that metric.
@@ -378,6 +386,8 @@ struct Summary {
   Measured capacity() const;
   /// The longest outage of a workload, which may be that of some shards only.
   Outage longest_outage(const Workload& workload) const;
+  /// Whether a fault took nodes away, and so put replication to the test.
+  bool loses_nodes() const;
   /// The first fault that takes a whole zone or region; null if there is none.
   const Fault* site_loss() const;
   /// The time to recover from it. Infinite if clients did not recover while it lasted.

@@ -67,7 +67,7 @@ Json outline_of(const Json& result) {
   }
   for (const auto& [name, workload] : result["workloads"].items()) {
     outline["deadlines"][name] = workload["deadline"];
-    for (const char* key : {"target", "timeline"}) {
+    for (const char* key : {"target", "timeline", "latency_by_hop"}) {
       if (workload.contains(key)) outline["workloads"][name][key] = workload[key];
     }
   }
@@ -76,8 +76,8 @@ Json outline_of(const Json& result) {
       if (check.contains(key)) outline["checks"][name][key] = check[key];
     }
   }
-  for (const char* key :
-       {"duration", "warmup", "resources", "extrapolation", "cost", "idle_faults", "guesses"}) {
+  for (const char* key : {"duration", "warmup", "resources", "extrapolation", "cost", "idle_faults",
+                          "guesses", "trends"}) {
     if (result.contains(key)) outline[key] = result[key];
   }
   return outline;

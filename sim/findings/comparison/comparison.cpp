@@ -3,18 +3,35 @@
 #include <algorithm>
 #include <cctype>
 #include <cmath>
-#include <map>
 #include <numeric>
 #include <set>
+#include <utility>
 
-#include "sim/findings/comparison/conditions.hpp"
-#include "sim/findings/comparison/dimensions.hpp"
+#include <fmt/ranges.h>
+
+#include "sim/findings/comparison/guarantees.hpp"
 #include "sim/findings/topics.hpp"
 
 namespace faultline::findings {
 namespace {
 
 using summary::Significance;
+
+/// Turns a sentence into a clause. An acronym keeps its capitals.
+std::string as_clause(std::string text) {
+  if (text.ends_with('.')) text.pop_back();
+  if (text.size() > 1 && std::isupper(static_cast<unsigned char>(text[1])) == 0)
+    text[0] = static_cast<char>(std::tolower(static_cast<unsigned char>(text[0])));
+  return text;
+}
+
+/// Two texts tell the same if only their numbers differ.
+std::string without_numbers(std::string text) {
+  std::erase_if(text, [](char each) {
+    return std::string_view("0123456789.,").find(each) != std::string_view::npos;
+  });
+  return text;
+}
 
 /// What some runs gain and pay beside the others.
 struct TradeOff {
@@ -35,9 +52,7 @@ struct TradeOff {
       for (const Item& each : items) all.push_back(each.predicate);
       return wording::listed(all);
     };
-    std::string why = cause.substr(0, cause.size() - (cause.ends_with('.') ? 1 : 0));
-    if (why.size() > 1 && std::islower(static_cast<unsigned char>(why[1])) != 0)
-      why[0] = static_cast<char>(std::tolower(static_cast<unsigned char>(why[0])));
+    const std::string why = as_clause(cause);
     return {fmt::format(
         "{}{} {}{}{}{}.", runs.size() > 1 ? "Each of " : "", wording::listed(runs),
         predicates(gains), gains.empty() || prices.empty() ? "" : ", but ", predicates(prices),
@@ -95,14 +110,17 @@ std::string caveats_of_compared(const ComparedRuns& runs) {
 std::string failover_caveats(const Summary& run) {
   const auto& episodes = run.diagnosis.episodes;
   std::string text = episodes.empty() ? "" : assumptions_caveat(episodes[0].assumes);
-  for (const Finding& each : findings_of_monitors(run)) {
-    if (each.rank == Rank::caveat && run.measured.contains(each.of)) text += " " + each.harm;
+  for (const Finding& each : caveats_of_monitors(run)) {
+    if (run.measured.contains(each.of)) text += " " + each.harm;
   }
   return text;
 }
 
 /// What each outage hit. There is no row if all of them hit everything.
-std::optional<Row> extent_row(const std::vector<summary::Outage>& outages) {
+std::optional<Row> extent_row(const ComparedRuns& runs, const std::string& workload) {
+  std::vector<summary::Outage> outages;
+  for (const ComparedRun& run : runs)
+    outages.push_back(run.summary.longest_outage(run.summary.workloads[workload]));
   const bool keys = std::ranges::any_of(outages, [](const auto& each) { return each.keys < 1; });
   const bool clients =
       std::ranges::any_of(outages, [](const auto& each) { return each.clients < 1; });
@@ -119,340 +137,339 @@ std::optional<Row> extent_row(const std::vector<summary::Outage>& outages) {
   return is_partial ? std::optional(row) : std::nullopt;
 }
 
-/// Whether an outage hit at least as much as another, so that the longer one is the worse one.
-bool covers(const summary::Outage& wide, const summary::Outage& narrow) {
-  return (wide.kind.empty() || wide.kind == narrow.kind) &&
-         wide.keys * wide.clients > 0.8 * narrow.keys * narrow.clients;
-}
-
-/// How the runs stand in one dimension.
-struct Standing : Dimension {
-  std::vector<Measured> values{};
-  std::size_t best = 0;
-  std::set<std::size_t> worse{};
-  std::map<std::size_t, Significance> undecided{};  ///< runs whose means of trials only look worse
-  std::vector<summary::Outage> outages{};           ///< Each run has one if the topic is "outage".
-  bool is_ranked = true;  ///< Otherwise no run is better, and each pays its own price.
-
-  Standing(Dimension dimension, const ComparedRuns& runs) : Dimension(std::move(dimension)) {
-    for (const ComparedRun& run : runs) {
-      const Measured own = values.emplace_back(metric.value_of(run.summary));
-      if (!values[best].known() || (more_is_better ? own > values[best] : own < values[best]))
-        best = values.size() - 1;
-    }
-    for (std::size_t run = 0; run < runs.size(); ++run) {
-      const auto [low, high] = more_is_better ? std::pair(run, best) : std::pair(best, run);
-      if (!(values[high] > values[low] * min_ratio && values[high] - values[low] > min_gap))
-        continue;
-      if (is_noise(runs, low, high)) continue;
-      const Significance verdict = significance(runs, metric, low, high);
-      // A loss shows that the design can lose data, however much trials differ.
-      if (verdict == Significance::significant || (topic == "losses" && values[low] == 0))
-        worse.insert(run);
-      else
-        undecided.emplace(run, verdict);
-    }
-    // A loss is a price even if the other runs do not count theirs.
-    if (id == "lost_writes" && values[best] > 0 && worse.empty() &&
-        std::ranges::count_if(values, &Measured::known) == 1)
-      worse.insert(best);
-    if (topic != "outage") return;
-    for (const ComparedRun& run : runs)
-      outages.push_back(run.summary.longest_outage(run.summary.workloads[metric.of]));
-    is_ranked = !(values[best] > min_gap) || std::ranges::all_of(worse, [&](std::size_t run) {
-      return covers(outages[run], outages[best]);
-    });
-  }
-
-  /// Whether two single runs lie within three standard errors.
-  bool is_noise(const ComparedRuns& runs, std::size_t low, std::size_t high) const {
-    const auto error = [&](std::size_t run) {
-      return values[run] > 0 ? values[run] * noise(runs[run].summary) : 0;
-    };
-    return noise && !runs[0].summary.trials.known() && (values[low] > 0 || none_may_be_chance) &&
-           values[high] - values[low] < 3 * std::hypot(error(low), error(high));
-  }
-
-  /// Whether clients see it as an error, and not as a matter of speed or money.
-  bool is_harm() const {
-    return topic != "latency" && topic != "load" && topic != "cost" && topic != "metrics";
-  }
-
-  /// Beside a long outage, a short one is a gain even if a third run had none.
-  bool is_price(std::size_t run) const {
-    if (!is_ranked) return true;
-    if (topic == "guarantee") return worse.contains(run) && values[run] == violated_level;
-    const auto is_far_worse = [&](double other) { return other > 5 * values[run]; };
-    return worse.contains(run) &&
-           (subject() != "availability" || std::ranges::none_of(values, is_far_worse));
-  }
-
-  Row row() const {
-    Row found{.title = title, .metric = id, .is_complement = is_complement};
-    for (const Measured& value : values) {
-      found.cells.push_back(!value.known()  ? Cell{"unknown"}
-                            : is_complement ? range_cell(value.complement(), unit)
-                                            : range_cell(value, unit, format));
-    }
-    for (std::size_t run = 0; run < cells.size(); ++run) found.cells[run].text = cells[run];
-    return found;
-  }
-
-  /// A finding names each subject once.
-  std::string subject() const {
-    return topic == "outage" ? "availability" : (topic == "guarantee" ? "staleness" : topic);
-  }
-};
-
-class TradeOffs {
+/// Puts the quantities into sentences, in their order.
+class Sentences {
  public:
-  explicit TradeOffs(const ComparedRuns& runs) : runs_(runs) {
-    for (Dimension& dimension : dimensions_of(runs)) {
-      Standing each(std::move(dimension), runs);
-      const auto tells_it = [&](const Standing& earlier) {
-        return !earlier.worse.empty() && !(earlier.is_fallback && each.always_shown) &&
-               (earlier.topic == each.topic ||
-                (!each.always_shown && earlier.subject() == "availability"));
-      };
-      if (!each.is_fallback || (!each.worse.empty() && std::ranges::none_of(standings_, tells_it)))
-        standings_.push_back(std::move(each));
+  Sentences(const ComparedRuns& runs, const Quantities& quantities)
+      : runs_(runs), quantities_(quantities) {
+    // Harms keep their order. Of the rest, the largest difference is named, or else the median.
+    for (const Quantity& each : quantities) {
+      if (!each.subject.empty()) named_.push_back(&each);
     }
+    cold_sort(named_, std::greater{}, [](const Quantity* each) {
+      const double bonus = each->chart == "metrics" ? 0.1 : (each->always_shown ? 1.5 : 1);
+      return each->is_harm ? INFINITY : bonus * each->spread();
+    });
   }
 
-  Findings findings() {
-    // Runs that pay the same first price are one side. More nodes alone are no trade-off.
-    std::vector<std::pair<const Standing*, Side>> sides;
-    const bool differ = std::ranges::any_of(standings_, [](const Standing& each) {
-      return !each.worse.empty() && !each.topic.empty() &&
-             (each.topic != "cost" || each.always_shown);
-    });
-    const bool differ_in_harm = std::ranges::any_of(standings_, [](const Standing& each) {
-      return each.is_harm() && !each.topic.empty() && !each.worse.empty();
-    });
-    // A harm that all runs suffer comes before their differences in speed and money.
-    const std::optional<Finding> first_harm = differ_in_harm ? std::nullopt : shared_harm();
-    if (first_harm) found_.push_back(*first_harm);
-    for (std::size_t run = 0; differ && run < runs_.size(); ++run) {
-      const auto prices = named({run}, true);
-      const Standing* first = prices.empty() ? nullptr : prices[0];
+  Findings all() {
+    const Quantity* const shared = shared_harm();
+    const auto is_told = [&](const Quantity* each) { return each == shared || each->differs(); };
+    const bool shared_leads = shared != nullptr && *std::ranges::find_if(named_, is_told) == shared;
+    if (shared_leads) add_shared(*shared);
+    // Runs that pay the same first price are one side, unless each has room for a sentence.
+    std::vector<std::pair<const Quantity*, Side>> sides;
+    for (std::size_t run = 0; run < runs_.size(); ++run) {
+      const Items prices = items({run}, &Sentences::is_price);
+      const Quantity* first = prices.empty() ? nullptr : prices[0];
       auto side = std::ranges::find(sides, first, [](const auto& each) { return each.first; });
       if (side == sides.end() || found_.size() + runs_.size() <= max_findings)
         side = sides.insert(sides.end(), {first, {}});
       side->second.push_back(run);
     }
-
     for (const auto& [first, side] : sides) {
-      Standings gains = named(side, false);
-      const Standings prices = named(side, true);
+      Items gains = items(side, &Sentences::is_gain);
       // A run that lies between two others has not traded one latency for another.
-      const bool is_slower = std::ranges::count(prices, "latency", &Standing::topic) > 0;
-      std::erase_if(gains, [&, run = side[0]](const Standing* each) {
-        return is_slower && each->topic == "latency" && each->best != run;
+      std::erase_if(gains, [&, price = first, run = side[0]](const Quantity* each) {
+        return price != nullptr && each->subject == price->subject && each->best != run;
       });
-      // The better side may still fail many requests.
-      const bool still_fails = (first == nullptr || !first->is_harm()) && !gains.empty() &&
-                               gains[0]->topic == "availability" && gains[0]->values[side[0]] > 0.2;
-      if (still_fails)
-        add(side, {gains[0]}, {gains[0]});
-      else
-        add(side, gains, prices);
+      add(side, gains, items(side, &Sentences::is_price));
     }
-    if (const auto shared = differ_in_harm ? shared_harm() : std::nullopt)
-      found_.push_back(*shared);
+    if (shared != nullptr && !shared_leads) add_shared(*shared);
     // The price of consistency is paid without any fault, too.
     for (const auto& [first, side] : sides) {
-      if (first != nullptr && first->is_harm()) add(side, {}, named(side, true, "latency"));
+      if (first != nullptr && first->is_harm)
+        add(side, {}, items(side, &Sentences::is_price, "latency"));
     }
-    Names hidden;
-    NotSignificant open{{}, runs_[0].summary.trials, false};
-    for (const ComparedRun& run : runs_) open.resampled |= run.summary.resamples.values > 0;
-    for (const Standing& each : standings_) {
-      if (each.undecided.empty() || !each.worse.empty() || each.topic.empty()) continue;
-      const auto [run, verdict] = *each.undecided.begin();
-      (verdict == Significance::not_significant ? open.metrics : hidden).push_back(each.title);
-      if (each.subject() != "availability" || !open.cause.empty()) continue;
-      open.run = runs_[run].name;
-      open.cause = cause(each, {run});
-    }
-    if (!open.metrics.empty()) found_.push_back(finding(open));
-    if (found_.empty() && !hidden.empty())
-      found_.push_back({.harm = "No difference was found, but latencies cannot be compared: they "
-                                "leave out too many failed requests.",
-                        .chart = "latency",
-                        .id = "latency_not_comparable"});
+    add_undecided();
     return found_;
   }
 
-  std::vector<Row> table() const {
-    std::vector<Row> rows;
-    for (const Standing& each : standings_) {
-      const auto is_positive = [](double value) { return value > 0; };
-      if (each.worse.empty() &&
-          !(each.always_shown && std::ranges::any_of(each.values, is_positive)))
-        continue;
-      rows.push_back(each.row());
-      if (const auto extent = extent_row(each.outages)) rows.push_back(*extent);
-    }
-    return rows;
-  }
-
-  std::optional<Row> leading() const {
-    std::optional<Row> found;
-    double largest = 0;
-    for (const Standing& each : standings_) {
-      if (!each.always_shown || each.worse.empty() || each.topic.empty() ||
-          each.topic == "availability")
-        continue;
-      const double worse = each.values[*each.worse.begin()];
-      const double factor = std::abs(std::log(worse / each.values[each.best]));
-      if (factor <= largest || (each.topic == "staleness" && worse < 0.01)) continue;
-      largest = factor;
-      found = each.row();
-    }
-    return found;
-  }
+  const std::set<std::string>& causes() const { return causes_; }
 
  private:
   using Side = std::vector<std::size_t>;
-  using Standings = std::vector<const Standing*>;
+  using Items = std::vector<const Quantity*>;
 
-  bool describes(const Standing& standing, std::size_t run) const {
-    return standing.values[run].known() &&
-           (!standing.describes || standing.describes(runs_[run].summary));
+  bool differs(const std::string& subject) const {
+    return std::ranges::any_of(
+        named_, [&](const Quantity* each) { return each->subject == subject && each->differs(); });
   }
 
-  /// The two weightiest `prices` or gains that all runs of a side have.
-  Standings named(const Side& side, bool prices, const std::string& only = "") const {
-    const auto factor = [&](const Standing& of) {
-      return of.values[prices ? side[0] : *of.worse.begin()] / of.values[of.best];
-    };
-    Standings found;
-    for (const Standing& each : standings_) {
-      const auto applies = [&](std::size_t run) {
-        return describes(each, run) && each.is_price(run) == prices &&
-               !each.undecided.contains(run) &&
-               (prices || !(each.values[run] == 0 ? each.if_zero : each.if_better).empty());
-      };
-      if (each.worse.empty() || each.topic.empty() || (!only.empty() && each.topic != only) ||
-          !std::ranges::all_of(side, applies) ||
-          (each.topic == "latency" && !describes(each, each.best)))
-        continue;
-      const auto twin = std::ranges::find(found, each.subject(), &Standing::subject);
-      if (twin == found.end()) {
-        // Speed and money are no match for a harm in the same breath.
-        if (found.empty() || (found.size() == 1 && found[0]->is_harm() == each.is_harm()))
-          found.push_back(&each);
-      } else if (each.topic == "latency" && each.metric.phase == (*twin)->metric.phase &&
-                 factor(each) > 1.5 * factor(**twin) &&
-                 (each.always_shown || factor(**twin) < 1.5)) {
-        *twin = &each;
-      }
+  bool is_gain(const Quantity& each, std::size_t run) const {
+    const Summary& own = runs_[run].summary;
+    const bool has_part =
+        own.services.contains(each.metric.of) || own.workloads.contains(each.metric.of);
+    return each.differs() && each.values[run].known() && !each.worse.contains(run) &&
+           !each.undecided.contains(run) && (each.metric.of.empty() || has_part) &&
+           !(each.values[run] == 0 ? each.says.none : each.says.better).empty();
+  }
+
+  /// A run's own harm is its price, even if another run's is worse.
+  bool is_price(const Quantity& each, std::size_t run) const {
+    if (each.harms.contains(run) && !each.worse.contains(run))
+      return differs(each.subject) && !is_gain(each, run) && each.values[run] > each.min_gap;
+    // A run that fails requests has that as its harm, and not the latency of the others.
+    const bool is_fair =
+        each.harms.empty() && (each.chart != "latency" || !each.says.better.empty());
+    return each.worse.contains(run) &&
+           (each.harms.contains(run) || (is_fair && each.chart != "availability"));
+  }
+
+  /// Returns the first two quantities of different subjects that hold for all runs of a side.
+  Items items(const Side& side, bool (Sentences::*holds)(const Quantity&, std::size_t) const,
+              const std::string& subject = "") const {
+    Items found;
+    for (const Quantity* each : named_) {
+      // Speed and money are no match for a harm in the same breath.
+      const bool fits = found.empty() || (found.size() == 1 && found[0]->subject != each->subject &&
+                                          found[0]->is_harm == each->is_harm);
+      if (fits && (subject.empty() || each->subject == subject) &&
+          std::ranges::all_of(side, [&](std::size_t run) { return (this->*holds)(*each, run); }))
+        found.push_back(each);
     }
-    if (found.size() == 2 && found[1]->topic == "latency" &&
-        factor(*found[1]) > 1 / factor(*found[0]))
-      std::swap(found[0], found[1]);
     return found;
   }
 
-  TradeOff::Item item(const Standing& standing, const Side& side, bool is_price) const {
-    const auto [least, most] =
-        std::ranges::minmax(side, {}, [&](std::size_t run) { return standing.values[run].value; });
-    TradeOff::Item found{standing.title, standing.values[least], standing.values[most], ""};
-    found.predicate =
-        is_price ? standing.if_worse : (found.to == 0 ? standing.if_zero : standing.if_better);
-    if (is_price && !standing.worse.empty() && !standing.is_price(most))
-      found.predicate = "still failed the rest";
-    std::string value = standing.format(found.from);
-    std::string last = standing.format(found.to);
-    if (standing.topic == "availability") value.swap(last);
-    if (value != last) value += " to " + last;
-    if (standing.topic == "outage" && is_price) {
-      const summary::Outage& outage = standing.outages[most];
-      const auto all_share = [&](auto member) {
-        return std::ranges::all_of(
-            side, [&](std::size_t run) { return standing.outages[run].*member == outage.*member; });
-      };
-      if (!outage.kind.empty() && all_share(&summary::Outage::kind))
-        value += " for " + wording::operations_of_kind(outage.kind);
-      if (outage.keys < 1 && side.size() == 1)
-        value += " on " + wording::whole_percent(outage.keys) + " of keys";
-      if (all_share(&summary::Outage::places))
-        value += joined_by("in", wording::listed(outage.places));
+  /// Returns " for writes in eu-west-1" if all runs of a side had that outage.
+  std::string extent(const Quantity& outage, const Side& side) const {
+    std::set<std::string> texts;
+    for (const std::size_t run : side) {
+      const Summary& of = runs_[run].summary;
+      const summary::Outage own = of.longest_outage(of.workloads[outage.metric.of]);
+      texts.insert((own.kind.empty() ? "" : " for " + wording::operations_of_kind(own.kind)) +
+                   (own.keys < 1 ? " on " + wording::whole_percent(own.keys) + " of keys" : "") +
+                   joined_by("in", wording::listed(own.places)));
     }
-    const double nodes = runs_[most].summary.nodes();
-    const auto is_smaller = [&](const ComparedRun& run) { return run.summary.nodes() < nodes; };
-    if (standing.id == "capacity" && side.size() == 1 && runs_[most].summary.services.size() == 1 &&
-        std::ranges::any_of(runs_, is_smaller))
-      value += " on " + wording::counted(nodes, "node");
+    return texts.size() == 1 ? *texts.begin() : "";
+  }
+
+  TradeOff::Item item(const Quantity& each, const Side& side, bool is_price) const {
+    const auto [least, most] =
+        std::ranges::minmax(side, {}, [&](std::size_t run) { return each.values[run].value; });
+    TradeOff::Item found{each.title, each.values[least], each.values[most], ""};
+    found.predicate =
+        is_price ? each.says.worse : (found.to == 0 ? each.says.none : each.says.better);
+    std::string value = each.text_of(found.from);
+    std::string last = each.text_of(found.to);
+    if (each.id == "availability") value.swap(last);
+    if (value != last) value += " to " + last;
+    if (each.id == "outage.longest") value += extent(each, side);
     if (const std::size_t at = found.predicate.find("{}"); at != std::string::npos)
       found.predicate.replace(at, 2, value);
     return found;
   }
 
-  /// The first run's, which is named unless all of the side have the same.
-  std::string cause(const Standing& standing, const Side& side) const {
-    const auto of = [&](std::size_t run) {
-      return cause_of_price(standing, runs_[run].summary,
-                            runs_[standing.is_price(run) ? standing.best : run].summary);
-    };
-    std::string first = of(side[0]);
-    if (first.empty() || std::ranges::count(side, first, of) == std::ssize(side)) return first;
-    first[0] = static_cast<char>(std::tolower(static_cast<unsigned char>(first[0])));
-    return fmt::format("in {}, {}", runs_[side[0]].name, first);
+  std::string cause(const Quantity& each, std::size_t run) const {
+    const Summary& own = runs_[run].summary;
+    if (each.harms.contains(run)) {
+      if (std::string text = harm_cause_text(each.harms.at(run), own); !text.empty()) return text;
+    }
+    return each.cause && each.best != run ? each.cause(own, runs_[each.best].summary) : "";
   }
 
-  Finding trade_off(const Side& side, const Standings& gains, const Standings& prices) {
+  /// Names the runs unless all of the side have the same cause.
+  std::string cause(const Quantity& each, const Side& side) {
+    Names clauses;
+    std::set<std::string> distinct;
+    std::size_t known = 0;
+    for (const std::size_t run : side) {
+      const std::string own = cause(each, run);
+      known += own.empty() ? 0 : 1;
+      if (own.empty() || !distinct.insert(without_numbers(own)).second || clauses.size() == 2)
+        continue;
+      causes_.insert(own);
+      clauses.push_back(fmt::format("in {}, {}", runs_[run].name, as_clause(own)));
+    }
+    if (distinct.size() == 1 && known == side.size()) return cause(each, side.back());
+    return fmt::format("{}", fmt::join(clauses, "; "));
+  }
+
+  void add(const Side& side, Items gains, Items prices) {
+    if (gains.empty() && prices.empty()) return;
     TradeOff facts;
     for (const std::size_t run : side) facts.runs.push_back(runs_[run].name);
-    for (const Standing* each : gains) facts.gains.push_back(item(*each, side, false));
-    for (const Standing* each : prices)
+    // A cause follows what it explains, which may be the smaller harm of the better side.
+    const auto lesser = std::ranges::find_if(gains, [&](const Quantity* each) {
+      return each->harms.contains(side[0]) && each->chart != "latency";
+    });
+    if (lesser != gains.end() && (prices.empty() || !prices[0]->is_harm)) {
+      std::iter_swap(lesser, gains.end() - 1);
+      facts.cause = cause(*gains.back(), side);
+      prices.clear();
+    } else if (!prices.empty()) {
+      if (cause(*prices[0], side).empty()) std::swap(prices.front(), prices.back());
+      facts.cause = cause(*prices[0], side);
+    }
+    for (const Quantity* each : gains) facts.gains.push_back(item(*each, side, false));
+    for (const Quantity* each : prices) {
       facts.prices.insert(facts.prices.begin(), item(*each, side, true));
-    if (gains.empty() && prices[0]->topic == "latency")
+      if (each == prices[0] || each->says.when != prices[0]->says.when)
+        facts.prices[0].predicate += each->says.when;
+    }
+    if (gains.empty() && prices[0]->subject == "latency")
       facts.prices.back().predicate += fmt::format(" ({}: {})", runs_[prices[0]->best].name,
                                                    prices[0]->row().cells[prices[0]->best].text);
-    if (!prices.empty()) facts.cause = cause(*prices[0], side);
-    Finding found = finding(facts);
+    if (prices.empty() && !facts.cause.empty() && gains.back()->id == "availability")
+      facts.gains.back().predicate += " and failed the rest";
+    Finding& found = found_.emplace_back(finding(facts));
     for (const std::size_t run : side) {
       if (const std::string own = failover_caveats(runs_[run].summary); caveats_.insert(own).second)
         found.caveats += own;
     }
-    const std::string subject = (prices.empty() ? gains : prices)[0]->subject();
-    found.chart =
-        subject == "losses" ? "consistency" : (subject == "anomalies" ? "metrics" : subject);
-    return found;
+    found.chart = (prices.empty() ? gains : prices)[0]->chart;
   }
 
-  void add(const Side& side, const Standings& gains, const Standings& prices) {
-    if (!gains.empty() || !prices.empty()) found_.push_back(trade_off(side, gains, prices));
+  /// Returns the worst harm that no choice among the runs avoids, or null.
+  const Quantity* shared_harm() const {
+    for (const Quantity* each : named_) {
+      const auto suffers = [&](const auto& own) {
+        return !own.second.is_trifle && each->values[own.first] > each->min_gap;
+      };
+      if (each->undecided.empty() && !differs(each->subject) &&
+          std::cmp_equal(std::ranges::count_if(each->harms, suffers), runs_.size()))
+        return each;
+    }
+    return nullptr;
   }
 
-  /// The weightiest harm that no choice among the runs avoids.
-  std::optional<Finding> shared_harm() {
+  void add_shared(const Quantity& harm) {
     Side all(runs_.size());
     std::iota(all.begin(), all.end(), 0);
-    for (const Standing& each : standings_) {
-      const auto suffers = [&](std::size_t run) {
-        return each.values[run] > each.min_gap && describes(each, run);
-      };
-      const auto differs = [&](const Standing& other) {
-        return other.subject() == each.subject() && !other.worse.empty();
-      };
-      if (!each.is_harm() || !each.always_shown || each.topic.empty() ||
-          std::ranges::any_of(standings_, differs) || !each.undecided.empty() ||
-          !std::ranges::all_of(all, suffers))
-        continue;
-      Finding found = trade_off(all, {}, {&each});
-      found.id = "shared_harm";
-      return found;
+    add(all, {}, {&harm});
+    found_.back().id = "shared_harm";
+  }
+
+  void add_undecided() {
+    bool hides_failures = false;
+    NotSignificant open{{}, runs_[0].summary.trials, false};
+    for (const ComparedRun& run : runs_) open.resampled |= run.summary.resamples.values > 0;
+    for (const Quantity& each : quantities_) {
+      if (each.undecided.empty() || each.differs() || each.subject.empty()) continue;
+      const auto [run, verdict] = *each.undecided.begin();
+      hides_failures |= verdict == Significance::not_comparable;
+      if (verdict == Significance::not_significant) open.metrics.push_back(each.title);
+      if (each.chart != "availability" || !open.cause.empty()) continue;
+      open.run = runs_[run].name;
+      open.cause = as_clause(cause(each, run));
     }
-    return std::nullopt;
+    if (!open.metrics.empty()) found_.push_back(finding(open));
+    if (found_.empty() && hides_failures)
+      found_.push_back({.harm = "No difference was found, but latencies cannot be compared: they "
+                                "leave out too many failed requests.",
+                        .chart = "latency",
+                        .id = "latency_not_comparable"});
   }
 
   const ComparedRuns& runs_;
-  std::vector<Standing> standings_;
-  std::set<std::string> caveats_;  ///< that a finding has
+  const Quantities& quantities_;
+  Items named_;
+  std::set<std::string> caveats_;  ///< A finding has these already.
+  std::set<std::string> causes_;
   Findings found_;
 };
+
+/// A finding of one of the runs.
+struct OwnFinding {
+  std::string run, about;
+  FAULTLINE_FIELDS(run, about)
+};
+
+/// Returns each run's remarks that some other run lacks, and then its harms as details.
+Findings own_findings(const ComparedRuns& runs, const std::vector<PageSetup>& setups) {
+  std::vector<Findings> remarks;
+  summary::Keyed<std::size_t> counts;
+  for (std::size_t i = 0; i < runs.size(); ++i) {
+    Findings& own = remarks.emplace_back(
+        findings_of_parts(runs[i].summary, setups.empty() ? PageSetup() : setups[i]));
+    for (const Finding& each : remarks_of_run(runs[i].summary)) own.push_back(each);
+    for (const Finding& each : own) ++counts[without_numbers(each.harm)];
+  }
+  Findings found;
+  const auto add = [&](std::size_t run, Finding each) {
+    each.harm = fmt::format("In {}, {}.", runs[run].name, as_clause(each.harm));
+    each.setting.clear();
+    found.push_back(
+        each.id == "part"
+            ? each
+            : identified(each, "own_finding", OwnFinding{runs[run].name, std::string(each.id)}));
+  };
+  for (std::size_t i = 0; i < runs.size(); ++i) {
+    for (const Finding& each : remarks[i]) {
+      if (each.id == "part" || counts[without_numbers(each.harm)] < runs.size()) add(i, each);
+    }
+  }
+  cold_sort(found, {},
+            [](const Finding& each) { return std::pair(each.is_detail, each.id != "part"); });
+  for (std::size_t i = 0; i < runs.size(); ++i) {
+    for (Finding each : findings_of_harms(runs[i].summary)) {
+      each.is_detail = true;
+      add(i, each);
+    }
+  }
+  return found;
+}
+
+/// A projection is no price, so it gets a sentence of its own.
+std::optional<Finding> capacity_finding(const ComparedRuns& runs, const Quantity& capacity) {
+  if (!capacity.differs()) return std::nullopt;
+  const std::size_t lower = *capacity.worse.begin();
+  const auto& [name, run, differences] = runs[lower];
+  const summary::Busiest& limit = run.bottlenecks(run.billed_phase())[0];
+  const Measured most = capacity.values[capacity.best];
+  Finding found = finding(
+      TradeOff{.runs = {runs[capacity.best].name},
+               .gains = {{capacity.title, most, most,
+                          fmt::format("has more capacity (about {})", capacity.text_of(most))}}});
+  found.caveats =
+      fmt::format(" {} saturates at about {}, and its limit is {} ({} at this load).", name,
+                  capacity.text_of(capacity.values[lower]), limit.of, resource_in_use(limit));
+  found.chart = "load";
+  return found;
+}
+
+Finding no_difference(const ComparedRuns& runs, const std::optional<Row>& leading) {
+  Finding found{.harm = "No clear difference was found in what clients saw.",
+                .chart = "latency",
+                .id = "no_difference"};
+  // It is why more shards or nodes bring nothing.
+  if (const auto& hot = runs.back().summary.diagnosis.sharding.front().hot_shard)
+    found.caveats = hot_shard_text(*hot);
+  else if (const auto limit = runs.back().summary.limit_in("all"))
+    found.caveats = fmt::format(" In {}, {}.", runs.back().name, limit_clause(*limit));
+  if (leading) found.caveats += fmt::format(" The runs differ in {}.", leading->title);
+  return found;
+}
+
+/// The rows of the parts' phase come last, below a heading.
+void add_rows(const ComparedRuns& runs, const Quantities& quantities, bool of_parts,
+              std::vector<Row>& table) {
+  bool has_heading = !of_parts;
+  for (const Quantity& each : quantities) {
+    const bool has_any = std::ranges::any_of(each.values, [](double value) { return value > 0; });
+    if (each.phase_heading.empty() == of_parts ||
+        !(each.differs() || (each.always_shown && has_any)))
+      continue;
+    if (!std::exchange(has_heading, true)) table.push_back({each.phase_heading});
+    table.push_back(each.row());
+    if (each.id != "outage.longest") continue;
+    if (const auto extent = extent_row(runs, each.metric.of)) table.push_back(*extent);
+  }
+}
+
+/// Returns the row that a bar chart shows. What a sentence can name goes before the rest.
+std::optional<Row> leading_row(const Quantities& quantities) {
+  const auto weight = [](const Quantity& each) {
+    const bool is_trifle =
+        each.chart == "staleness" && each.differs() && each.values[*each.worse.begin()] < 0.01;
+    const bool is_drawn = each.differs() && each.id != "checks" && each.id != "nodes" &&
+                          !each.id.ends_with("availability") && !is_trifle;
+    const bool is_named = !each.subject.empty() || each.id == "capacity";
+    return std::tuple(is_drawn, is_named, each.always_shown, each.spread());
+  };
+  const Quantity& most = *std::ranges::max_element(quantities, {}, weight);
+  return std::get<0>(weight(most)) ? std::optional(most.row()) : std::nullopt;
+}
 
 /// Rows that name a class, and so have no better or worse.
 void add_class_rows(const ComparedRuns& runs, std::vector<Row>& table) {
@@ -491,10 +508,17 @@ void add_class_rows(const ComparedRuns& runs, std::vector<Row>& table) {
 
 }  // namespace
 
-Comparison compare_runs(const ComparedRuns& runs) {
-  TradeOffs trade_offs(runs);
-  Comparison answer{trade_offs.findings(), trade_offs.table(), trade_offs.leading()};
+Comparison compare_runs(const ComparedRuns& runs, const std::vector<PageSetup>& setups) {
+  Quantities quantities = quantities_of_harms(runs);
+  for (const Quantities& more :
+       {quantities_of_guarantees(runs), further_quantities(runs, setups, quantities)})
+    quantities.insert(quantities.end(), more.begin(), more.end());
+  Sentences sentences(runs, quantities);
+  Comparison answer{.findings = sentences.all(), .leading = leading_row(quantities)};
+  add_rows(runs, quantities, false, answer.table);
   add_class_rows(runs, answer.table);
+  add_rows(runs, quantities, true, answer.table);
+
   Findings& found = answer.findings;
   NotCompared apart{runs[0].name};
   for (const ComparedRun& run : runs) {
@@ -504,19 +528,20 @@ Comparison compare_runs(const ComparedRuns& runs) {
     if (std::ranges::none_of(run.summary.workloads, is_shared)) apart.runs.push_back(run.name);
   }
   if (!apart.runs.empty()) found.insert(found.begin(), finding(apart));
-  if (found.empty()) {
-    found.push_back({.harm = "No clear difference was found in what clients saw.",
-                     .chart = "latency",
-                     .id = "no_difference"});
-    // It is why more shards or nodes bring nothing.
-    if (const auto& hot = runs.back().summary.diagnosis.sharding.front().hot_shard)
-      found.back().caveats = hot_shard_text(*hot);
-    else if (const auto limit = runs.back().summary.limit_in("all"))
-      found.back().caveats = fmt::format(" In {}, {}.", runs.back().name, limit_clause(*limit));
-  }
-  found[std::min(found.size(), max_findings) - 1].caveats += caveats_of_compared(runs);
+  const auto capacity =
+      capacity_finding(runs, *std::ranges::find(quantities, "capacity", &Quantity::id));
+  const bool is_alike = found.empty();
+  if (is_alike && !capacity) found.push_back(no_difference(runs, answer.leading));
+  if (is_alike && capacity) found.push_back(*capacity);
+  const std::size_t last = std::min(found.size(), max_findings) - 1;
+  found[last].caveats += caveats_of_compared(runs);
+  for (const Finding& each : own_findings(runs, setups)) found.push_back(each);
+  if (!is_alike && capacity)
+    found.insert(std::ranges::find_if(found, &Finding::is_detail), *capacity);
   for (std::size_t i = max_findings; i < found.size(); ++i) found[i].is_detail = true;
-  for (const Finding& each : conditions_of(runs, answer)) found.push_back(each);
+  const auto [conditions, remarks] = conditions_of(runs, answer.table, sentences.causes());
+  found.insert(found.end(), conditions.begin(), conditions.end());
+  answer.conditions = remarks;
   return answer;
 }
 

@@ -4,17 +4,19 @@
 #include <optional>
 #include <vector>
 
-#include "sim/findings/table.hpp"
-#include "sim/summary/compared.hpp"
+#include "sim/findings/page.hpp"
 
 namespace faultline::findings {
 
 struct Comparison {
-  Findings findings;
-  std::vector<Row> table;
-  std::optional<Row> leading{};  ///< the quantity that differs most
+  Findings findings{};
+  std::vector<Row> table{};
+  std::optional<Row> leading{};  ///< It is the quantity that differs most.
+  Names conditions{};            ///< These sentences say when what is called safe holds.
 };
 
-Comparison compare_runs(const std::vector<summary::ComparedRun>& runs);
+/// There is one set-up for each run, or none.
+Comparison compare_runs(const std::vector<summary::ComparedRun>& runs,
+                        const std::vector<PageSetup>& setups = {});
 
 }  // namespace faultline::findings

@@ -1,6 +1,7 @@
 #include "sim/run/metrics/latency_breakdown.hpp"
 
 #include <algorithm>
+#include <map>
 #include <utility>
 
 #include "sim/run/metrics/span_tree.hpp"
@@ -82,6 +83,7 @@ struct SampledOperation {
   double weight;
   Time intended;
   SpanIds attempts;
+  OperationKind kind;
 };
 
 /// Of the operations whose rank lies within `margin` of `quantile`. `sample` ascends by latency.
@@ -111,8 +113,14 @@ std::optional<Waterfalls> waterfalls_of(const HopTree& tree,
                                         std::vector<SampledOperation>& sample) {
   if (sample.empty()) return std::nullopt;
   radix_sort(std::span(sample), [](const SampledOperation& each) { return each.latency.count(); });
-  return Waterfalls{waterfall_at(tree, sample, 0.5, 0.005),
-                    waterfall_at(tree, sample, 0.99, 0.001)};
+  Waterfalls all{waterfall_at(tree, sample, 0.5, 0.005), waterfall_at(tree, sample, 0.99, 0.001)};
+  std::map<OperationKind, std::vector<SampledOperation>> by_kind;
+  for (const SampledOperation& each : sample) by_kind[each.kind].push_back(each);
+  for (const auto& [kind, own] : by_kind) {
+    all.kinds.push_back(
+        {kind, waterfall_at(tree, own, 0.5, 0.005), waterfall_at(tree, own, 0.99, 0.001)});
+  }
+  return all;
 }
 
 void add_breakdown(LatencyBreakdown& sum, const LatencyBreakdown& part) {
@@ -166,8 +174,9 @@ std::vector<LatencyBreakdown> break_down_latency(const RunHistory& history,
         [&](std::uint32_t id, Time end) { tree.add_to_path(id, end, into.services); });
     if (!operation.answered() || operation.part) return;
     for (const std::size_t i : {*phase, phases.size()}) {
-      answered[i][operation.workload].push_back(
-          {operation.latency(), static_cast<double>(first.weight), operation.intended, attempts});
+      answered[i][operation.workload].push_back({operation.latency(),
+                                                 static_cast<double>(first.weight),
+                                                 operation.intended, attempts, operation.kind});
       if (phases.size() == 1) break;
     }
   });

@@ -37,8 +37,14 @@ struct Waterfall {
 };
 
 struct Waterfalls {
+  struct OfKind {
+    OperationKind kind;
+    Waterfall p50;
+    Waterfall p99;
+  };
   Waterfall p50;
   Waterfall p99;
+  std::vector<OfKind> kinds{};
 };
 
 struct LatencyBreakdown {

@@ -157,8 +157,11 @@ Json LoadAnalysis::latency_by_hop(std::size_t workload) const {
   Json by_phase;
   for (std::size_t phase = 0; phase < breakdown_.size(); ++phase) {
     const auto& found = breakdown_[phase].waterfalls[workload];
-    by_phase[phase_name(run_, phase)] =
-        found ? Json{{"p50", json_of(found->p50)}, {"p99", json_of(found->p99)}} : Json();
+    Json& own = by_phase[phase_name(run_, phase)];
+    if (!found) continue;
+    own = {{"p50", json_of(found->p50)}, {"p99", json_of(found->p99)}};
+    for (const auto& [kind, p50, p99] : found->kinds)
+      own["kinds"][std::string(name_of(kind))] = {{"p50", json_of(p50)}, {"p99", json_of(p99)}};
   }
   return by_phase;
 }

@@ -152,6 +152,7 @@ class Analyst {
     result["workloads"] = std::move(workloads_);
     result["services"] = services_json(run_, tallies_, *load_);
     add_peak_rates(result["services"]);
+    result["trends"] = trends_json(run_, analysis_.series);
     result["hosts"] = figures_of_hosts(run_);
     result["links"] = figures_of_links(run_);
     if (const std::string note = estimates_note(scenario_.as_run); !note.empty())

@@ -4,6 +4,7 @@
 #include <array>
 #include <cmath>
 #include <map>
+#include <set>
 
 namespace faultline {
 namespace {
@@ -27,24 +28,54 @@ struct TimelineRow {
   }
 };
 
-}  // namespace
-
-Json timeline_json(const Run& run, const std::string& workload, const Series& series) {
+/// Spreads a sample over the steps that its interval overlaps.
+void add_sample(const Run& run, const SeriesRow& sample, TimelineRow& row) {
   const double from = seconds(run.scenario().warmup);
   const double step = (seconds(run.scenario().duration) - from) / TimelineRow::steps;
+  const double begin = (seconds(sample.at) - from) / step;
+  const double end = std::min<double>(begin + seconds(run.interval()) / step, TimelineRow::steps);
+  for (double at = std::max(0.0, std::floor(begin)); at < end; ++at) {
+    const double overlap = std::min(end, at + 1) - std::max(begin, at);
+    row.served[static_cast<std::size_t>(at)] += overlap * sample.value;
+    row.weight[static_cast<std::size_t>(at)] += overlap;
+  }
+}
+
+}  // namespace
+
+Json trends_json(const Run& run, const Series& series) {
+  std::set<std::string_view> metrics{"latency_p50", "latency_p99", "stale_fraction",
+                                     "replication_lag"};
+  for (const ServiceSettings& service : run.scenario().services) {
+    const Figures figures = service.model->figures(service.parameters.get());
+    for (const EventKind* each : figures.kinds()) {
+      if (each->reason != nullptr && each->reason->role == Reason::Role::lag)
+        metrics.insert(each->figure);
+    }
+  }
+  std::map<std::pair<std::string_view, std::string_view>, TimelineRow> rows;
+  for (const SeriesRow& sample : series) {
+    if ((sample.scope == "workload" || sample.scope == "service") &&
+        metrics.contains(sample.metric))
+      add_sample(run, sample, rows[{sample.name, sample.metric}]);
+  }
+  Json trends = Json::object();
+  for (const auto& [key, row] : rows) {
+    if (std::ranges::max(row.served) == 0) continue;
+    Json& values = trends[std::string(key.first)][std::string(key.second)];
+    for (std::size_t i = 0; i < TimelineRow::steps; ++i)
+      values.push_back(row.weight[i] > 0 ? Json(std::round(1e6 * row.share(i)) / 1e6) : Json());
+  }
+  return trends;
+}
+
+Json timeline_json(const Run& run, const std::string& workload, const Series& series) {
   const bool has_sides = std::ranges::count(series, "side", &SeriesRow::scope) > 0;
   std::map<std::string, TimelineRow> by_place;
   for (const SeriesRow& sample : series) {
     if (sample.metric != "served_fraction" || sample.scope != (has_sides ? "side" : "region"))
       continue;
-    TimelineRow& row = by_place[sample.name.substr(workload.size() + 1)];
-    const double begin = (seconds(sample.at) - from) / step;
-    const double end = std::min<double>(begin + seconds(run.interval()) / step, TimelineRow::steps);
-    for (double at = std::max(0.0, std::floor(begin)); at < end; ++at) {
-      const double overlap = std::min(end, at + 1) - std::max(begin, at);
-      row.served[static_cast<std::size_t>(at)] += overlap * sample.value;
-      row.weight[static_cast<std::size_t>(at)] += overlap;
-    }
+    add_sample(run, sample, by_place[sample.name.substr(workload.size() + 1)]);
   }
   std::vector<TimelineRow> rows;
   for (const auto& [place, own] : by_place) {

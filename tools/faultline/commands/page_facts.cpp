@@ -28,9 +28,10 @@ struct PageFacts {
   summary::Keyed<std::string> checks;
   summary::Keyed<Class> pacelc;
   summary::Harms harms;
+  std::vector<summary::RunHarm> suffered;
   summary::Keyed<summary::LossWindow> loss_windows;
   FAULTLINE_FIELDS(load_phase, billed_phase, cap_class, workloads, checks, pacelc, harms,
-                   loss_windows)
+                   loss_windows, suffered)
 };
 
 }  // namespace
@@ -41,6 +42,7 @@ Json facts_json(const summary::Summary& run) {
   facts.billed_phase = run.billed_phase();
   facts.cap_class = run.cap_class();
   facts.harms = measure_harms(run);
+  facts.suffered = harms_of(run);
   for (const summary::Workload& each : run.workloads) {
     PageFacts::Workload& own = facts.workloads[each.name] = {each.all().served(),
                                                              run.longest_outage(each),

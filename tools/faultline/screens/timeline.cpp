@@ -82,22 +82,52 @@ std::string bar_chart(const findings::Table& bars, std::size_t indent, std::size
   return text + "\n";
 }
 
+/// Replaces the lines of each run with its trend, on a scale that all runs share. Returns each
+/// trend's highest value as text.
+summary::Names draw_trends(std::vector<findings::Timeline>& runs) {
+  const auto peak_of = [](const findings::Timeline& run) {
+    double peak = 0;
+    for (const summary::Measured& each : run.trend->values) peak = std::fmax(peak, each);
+    return peak;
+  };
+  summary::Names peaks(runs.size());
+  if (std::ranges::any_of(runs, [](const auto& run) { return !run.trend || run.lines.empty(); }))
+    return peaks;
+  double highest = 0;
+  for (const findings::Timeline& run : runs) highest = std::fmax(highest, peak_of(run));
+  for (std::size_t i = 0; i < runs.size() && highest > 0; ++i) {
+    const auto& [title, unit, values] = *runs[i].trend;
+    runs[i].lines = {{runs.size() > 1 ? runs[i].name : title, {}}};
+    for (const summary::Measured& each : values)
+      runs[i].lines[0].served.emplace_back(each / highest);
+    peaks[i] = " max " + wording::quantity(peak_of(runs[i]), unit);
+  }
+  return peaks;
+}
+
 }  // namespace
 
 std::string picture_text(const findings::Page& page) {
-  const auto& runs = page.timelines;
+  auto runs = page.timelines;
+  const summary::Names peaks = draw_trends(runs);
   std::size_t indent = 0;
   for (const findings::Timeline& run : runs) {
     for (const auto& line : run.lines)
       indent = std::max(indent, layout::display_width(line.label) + 2);
   }
-  const std::size_t width = std::clamp(layout::page_width(), indent + 20, indent + 60) - indent;
+  const std::size_t width =
+      std::clamp(layout::page_width() - (peaks.empty() || peaks[0].empty() ? 0 : 12), indent + 20,
+                 indent + 60) -
+      indent;
   if (page.bars) return bar_chart(*page.bars, indent, width - 12);
-  std::string text = runs.size() > 1 ? std::string(indent, ' ') + "share of requests served\n" : "";
+  std::string text;
+  if (runs.size() > 1)
+    text = std::string(indent, ' ') +
+           (peaks[0].empty() ? "share of requests served" : runs[0].trend->title) + "\n";
   for (std::size_t i = 0; i < runs.size(); ++i) {
     for (const auto& [label, shares] : runs[i].lines) {
       text += fmt::format("{:{}}{}", label, indent, bars_of(shares, width));
-      text.replace(text.find_last_not_of(' ') + 1, width + indent, "\n");
+      text.replace(text.find_last_not_of(' ') + 1, width + indent, peaks[i] + "\n");
     }
     const std::string marks = marks_of(runs[i], width);
     if (i + 1 == runs.size() || marks != marks_of(runs[i + 1], width))

@@ -1,0 +1,279 @@
+// The rows of a comparison that are no harms. Only metrics for people compete for them: the
+// headline metrics of models, the gauges of a chain, and those that metrics.json lists.
+#include "sim/findings/comparison/quantities.hpp"
+#include "sim/findings/topics.hpp"
+#include "sim/scenario/schema/metric_names.hpp"
+
+namespace faultline::findings {
+namespace {
+
+using summary::MetricRef;
+
+class FurtherRows {
+ public:
+  FurtherRows(const ComparedRuns& runs, const Quantities& harms) : runs_(runs), harms_(harms) {}
+
+  Quantities all(const std::vector<PageSetup>& setups) {
+    add_capacity();
+    for (const Workload& each : first_.workloads) {
+      const auto lacks_it = [&](const Summary& run) { return !run.workloads.contains(each.name); };
+      if (!any_run(runs_, lacks_it)) add_workload(each.name);
+    }
+    add_cost();
+    add_moved_keys();
+    for (const PageSetup& setup : setups) {
+      for (const Gauge& each : setup.gauges)
+        add_service_metric(each.service, each.metric, each.title);
+    }
+    for (const ComparedRun& run : runs_) {
+      for (const Service& service : run.summary.services) {
+        for (const Names& metrics : {service.headline_metrics(), paths_of_view("for_people")}) {
+          for (const std::string& each : metrics)
+            add_service_metric(service.name, each, summary::harm_name(each, service.name));
+        }
+      }
+    }
+    choose();
+    return std::move(all_);
+  }
+
+ private:
+  /// The metrics of one family tell much the same, such as the load of a service and its CPU.
+  struct Candidate {
+    Quantity quantity;
+    std::string family;
+    double score = 0;
+  };
+
+  void keep(Quantity quantity) {
+    quantity.measure(runs_);
+    all_.push_back(std::move(quantity));
+  }
+
+  /// `score` is for a quantity that some runs lack, and so has no spread.
+  void offer(Quantity quantity, const std::string& family, double score = 0) {
+    const auto is_same = [&](const Quantity& other) {
+      return other.id == quantity.id && other.metric.of == quantity.metric.of &&
+             (other.metric.phase == quantity.metric.phase || family == quantity.metric.of);
+    };
+    if (std::ranges::any_of(harms_, is_same) || std::ranges::any_of(all_, is_same) ||
+        std::ranges::any_of(candidates_, is_same, &Candidate::quantity))
+      return;
+    quantity.measure(runs_);
+    quantity.always_shown = score > 0;
+    if (quantity.differs()) score = std::min(quantity.spread(), 10.0);
+    if (score > 0) candidates_.push_back({std::move(quantity), family, score});
+  }
+
+  /// Takes the best of each family, and then the second best of each service. An earlier one wins a
+  /// close race.
+  void choose() {
+    constexpr std::size_t max_rows = 4;
+    std::set<std::size_t> chosen;
+    summary::Keyed<int> taken;
+    const auto rank = [&](std::size_t i, double bonus) {
+      return std::pair(-taken(candidates_[i].family), bonus * std::log(candidates_[i].score));
+    };
+    while (chosen.size() < max_rows) {
+      std::optional<std::size_t> best;
+      for (std::size_t i = 0; i < candidates_.size(); ++i) {
+        const auto& [quantity, family, score] = candidates_[i];
+        const bool has_room = taken(family) < (family == quantity.metric.of ? 2 : 1);
+        if (has_room && !chosen.contains(i) && (!best || rank(i, 1) > rank(*best, 1.25))) best = i;
+      }
+      if (!best) break;
+      ++taken[candidates_[*best].family];
+      chosen.insert(*best);
+    }
+    for (const std::size_t i : chosen) all_.push_back(candidates_[i].quantity);
+    cold_sort(all_, {}, [](const Quantity& each) { return !each.phase_heading.empty(); });
+  }
+
+  void add_workload(const std::string& name) {
+    const std::string usual = usual_phase(runs_, name);
+    const bool by_kind = !any_run(runs_, [&](const Summary& run) {
+      const auto& kinds = run.workloads[name].phases[usual].kinds;
+      return kinds.size() != 2 || !kinds.contains("get") || !kinds.contains("put");
+    });
+    for (const std::string& kind : by_kind ? Names{"get", "put"} : Names{""}) {
+      Quantity median = latency_quantity(runs_, {name, "latency.p50", usual, kind});
+      median.always_shown = true;
+      keep(median);
+    }
+    const std::string slowest =
+        worst_phase(runs_, name, [](const Requests& each) { return each.latency.mean; });
+    for (const std::string& phase : {usual, slowest, std::string("all")}) {
+      for (const std::string statistic : {"p99", "p90", "mean", "p50"}) {
+        const Quantity each = latency_quantity(runs_, {name, "latency." + statistic, phase});
+        // The whole run only mixes its phases.
+        const bool is_mix = phase == "all" && usual != "all" && phase != slowest;
+        const auto is_latency = [](const Quantity& other) {
+          return other.chart == "latency" && other.differs();
+        };
+        if (!each.says.better.empty() &&
+            !(is_mix &&
+              (std::ranges::any_of(all_, is_latency) || std::ranges::any_of(harms_, is_latency) ||
+               std::ranges::any_of(candidates_, is_latency, &Candidate::quantity))))
+          offer(each, (phase == usual ? "latency of " : "slowness of ") + name);
+      }
+    }
+    if (any_run(runs_, [&](const Summary& run) {
+          return run.workloads[name].phases[usual].served() < 0.99;
+        }))
+      return;
+    const MetricRef metric{name, "goodput", usual};
+    Quantity goodput = quantity_of(metric, "goodput" + scope_text(first_, name, usual), "rate");
+    goodput.says = {"", "had a higher goodput ({})", "had a goodput of only {}"};
+    goodput.subject = goodput.chart = "load";
+    goodput.more_is_better = true;
+    goodput.noise = [=](const Summary& run) { return 1 / std::sqrt(metric.requests_in(run).ok); };
+    goodput.cause = [=](const Summary& run, const Summary&) {
+      const auto limit = run.limit_in(usual);
+      return limit ? limit_clause(*limit) : "";
+    };
+    offer(goodput, "goodput");
+  }
+
+  /// The phase of the worst harm, or else that of the first fault.
+  std::string phase_of_parts() const {
+    const auto shares = [&](const std::string& phase) {
+      return phase != "all" && !any_run(runs_, [&](const Summary& run) {
+               return !run.workloads.front().phases.contains(phase);
+             });
+    };
+    for (const Quantity& each : harms_) {
+      if (each.metric.phase != "before" && shares(each.metric.phase)) return each.metric.phase;
+    }
+    return first_.phases.size() > 1 && shares(first_.phases[1].name) ? first_.phases[1].name
+                                                                     : "all";
+  }
+
+  void add_service_metric(const std::string& service, const std::string& path,
+                          const std::string& title) {
+    summary::MetricStyle style;
+    for (const ComparedRun& run : runs_) {
+      if (style.name.empty()) style = run.summary.services[service].metrics[path];
+    }
+    const BuiltinMetric* const builtin = find_builtin_metric(path);
+    const std::string unit(builtin != nullptr   ? name_of(builtin->unit)
+                           : style.unit.empty() ? name_of(unit_of_metric(path))
+                                                : style.unit);
+    const bool is_count = style.type == "counter" || (style.type.empty() && unit == "none");
+    const std::string phase = is_count ? "all" : phase_of_parts();
+    Quantity found = quantity_of({service, path, phase}, title, unit);
+    found.metric.value_of = [=](const Summary& run) {
+      return run.services[service].phases[phase].numbers(path);
+    };
+    if (phase != "all") found.phase_heading = phase;
+    if (unit == "fraction") found.format = wording::whole_percent;
+    double most = 0;
+    for (const ComparedRun& run : runs_) most = std::fmax(most, found.metric.value_of(run.summary));
+    found.min_gap = unit == "duration"                            ? 0.0005
+                    : unit == "rate"                              ? 10
+                    : unit == "fraction" || style.type == "ratio" ? 0.04
+                                                                  : 3 * std::sqrt(most);
+    found.more_is_better = style.better == "more";
+    const bool is_lacked =
+        any_run(runs_, [&](const Summary& run) { return !found.metric.value_of(run).known(); });
+    if (style.headline && !style.better.empty() && !is_count && !is_lacked) {
+      const std::string name = wording::in_words(path);
+      found.says.better = found.says.worse = fmt::format(
+          "had {} {} of {{}} at {}", name.find_first_of("aeiou") == 0 ? "an" : "a", name, service);
+      found.subject = found.chart = "metrics";
+    }
+    // A part that one run lacks counts as zero. That it gets work done is no news.
+    const bool is_news =
+        is_lacked && most > found.min_gap && !(found.more_is_better && unit == "rate");
+    offer(found, service, is_news ? 2 : 0);
+  }
+
+  void add_moved_keys() {
+    for (const summary::Sharding& each : first_.diagnosis.sharding) {
+      if (each.reshardings.empty()) continue;
+      const std::string what = each.reshardings[0].unit == "shard" ? "keys" : "data";
+      const auto moved = [name = each.name](const Summary& run) {
+        const auto& moves = run.diagnosis.sharding[name].reshardings;
+        return moves.empty() || !moves[0].to.known() ? Measured() : moves[0].moved;
+      };
+      keep({.title = what + " moved in " + each.name,
+            .id = "moved",
+            .unit = "fraction",
+            .metric = {moved},
+            .says = {"", "moved only {} of its " + what, "moved {} of its " + what},
+            .subject = "moved",
+            .chart = "latency",
+            .always_shown = true,
+            .min_gap = 0.04,
+            .format = wording::whole_percent,
+            .cause = [name = each.name](const Summary& run, const Summary&) {
+              return excess_move_text(run.diagnosis.sharding[name].reshardings[0]);
+            }});
+    }
+  }
+
+  void add_capacity() {
+    Quantity found{"capacity (projected)", "capacity", "rate", {&Summary::capacity}};
+    found.format = [](double rate) { return wording::rounded(rate, 2) + "/s"; };
+    found.more_is_better = true;
+    // A service that limits all runs hides how the other services differ.
+    const auto limited_by = [](const Summary& run) {
+      const auto& busiest = run.bottlenecks(run.billed_phase());
+      return busiest.empty() || run.services[busiest[0].of].upstream.empty() ? "" : busiest[0].of;
+    };
+    if (const std::string limit = limited_by(first_);
+        !limit.empty() &&
+        !any_run(runs_, [&](const Summary& run) { return limited_by(run) != limit; }))
+      found.title += ", limited by " + limit;
+    // Few requests give only a rough utilisation.
+    double requests = 1;
+    const bool only_writes_count = any_run(runs_, [](const Summary& run) {
+      const auto& busiest = run.bottlenecks(run.billed_phase());
+      return !busiest.empty() && busiest[0].resource == "apply_threads";
+    });
+    for (const Workload& each : first_.workloads)
+      requests += each.baseline().operations.value_or(0) -
+                  (only_writes_count ? each.baseline().kinds["get"].operations.value_or(0) : 0);
+    found.min_ratio = std::max(1.2, 1 + 5 / std::sqrt(requests));
+    found.always_shown =
+        !any_run(runs_, [](const Summary& run) { return !run.capacity().known(); });
+    keep(found);
+  }
+
+  void add_cost() {
+    const std::string currency = first_.cost ? first_.cost->currency : "";
+    if (any_run(runs_,
+                [&](const Summary& run) { return !run.cost || run.cost->currency != currency; }))
+      return keep({.title = "nodes",
+                   .id = "nodes",
+                   .unit = "none",
+                   .metric = {&Summary::nodes},
+                   .min_ratio = 1});
+    keep(
+        {.title = "monthly cost",
+         .id = "cost.monthly",
+         .unit = "none",
+         .metric = {[](const Summary& run) { return run.bill().monthly; },
+                    first_.workloads.front().name, first_.billed_phase(), "cost.monthly"},
+         .says = {"", "costs less ({} a month)", "costs {} a month"},
+         .subject = "cost",
+         .chart = "cost",
+         .always_shown = true,
+         .min_ratio = summary::harm_kinds()["cost.monthly"].ratio,
+         .format = [currency](double amount) { return wording::number(amount) + " " + currency; }});
+  }
+
+  const ComparedRuns& runs_;
+  const Quantities& harms_;
+  const Summary& first_ = runs_.front().summary;
+  Quantities all_;
+  std::vector<Candidate> candidates_;
+};
+
+}  // namespace
+
+Quantities further_quantities(const ComparedRuns& runs, const std::vector<PageSetup>& setups,
+                              const Quantities& harms) {
+  return FurtherRows(runs, harms).all(setups);
+}
+
+}  // namespace faultline::findings

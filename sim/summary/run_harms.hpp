@@ -1,0 +1,68 @@
+// What went wrong in a run, and why. This is the only ranking: every screen tells harms in its
+// order. docs/internals/summary.md has the rules.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "sim/summary/harms.hpp"
+
+namespace faultline::summary {
+
+/// Harms are told in this order.
+enum class HarmClass : std::uint8_t { loss, failures, wrong_answers, backlog, slowness };
+constexpr auto names_of(HarmClass) {
+  return std::array{"loss", "failures", "wrong_answers", "backlog", "slowness"};
+}
+
+/// A metric that any run can be asked for.
+struct MetricRef {
+  std::string of;  ///< It names a workload or a service, and is empty for the sum of all services.
+  std::string path;
+  std::string phase = "all";
+  std::string kind{};  ///< The metric is of these requests only, unless this is empty.
+  FAULTLINE_FIELDS(of, path, phase, kind)
+
+  /// "availability" gives the share that was not served. A service that the run lacks counts zero.
+  Measured value_in(const Summary& run) const;
+  const Requests& requests_in(const Summary& run) const;
+};
+
+/// When a harm occurred, and whom it hit. An empty list stands for all.
+struct Scope {
+  Measured from{}, to{};
+  bool ongoing = false;
+  Names kinds{}, places{};
+  FAULTLINE_FIELDS(from, to, ongoing, kinds, places)
+};
+
+/// A harm that a run has suffered.
+struct RunHarm : Harm {
+  HarmClass group{};
+  Scope scope{};
+  MetricRef quantity{};
+  /// Its `reason` is that of a model, or "limit", "amplifier", "delay", "loss", "stale", "monitor",
+  /// "conflict", "apply", one of latency_cause(), or "unknown".
+  Cause cause{};
+  bool is_trifle = false;
+  const Episode* episode = nullptr;  ///< It points into the summary.
+  FAULTLINE_FIELDS(group, value, scope, quantity, cause, is_trifle)
+};
+
+/// Returns the worst harm first, and trifles last.
+std::vector<RunHarm> harms_of(const Summary& run);
+
+/// The causes of an episode's failures, or else its reasons. Reads and writes may have one reason
+/// and two settings, which count as one cause.
+std::vector<Cause> distinct_causes(const Episode& episode);
+/// Whether those are the causes of failures. The stages of an outage are told in order of time.
+bool is_told_by_failures(const Episode& episode);
+/// Precondition: the episode has reasons.
+Cause largest_cause(const Episode& episode);
+
+/// Clients of a lost node go to another zone, which is no harm.
+bool is_detour(const Episode& episode, const Summary& run);
+
+}  // namespace faultline::summary
