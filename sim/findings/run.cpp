@@ -173,7 +173,7 @@ class RunFindings {
     }
     for (const Finding& each : caveats_of_monitors(run_)) {
       const auto about = std::ranges::find_if(
-          found_, [&](const Finding& other) { return other.of == each.of && !other.is_detail; });
+          found_, [](const Finding& other) { return other.id == "episode" && !other.is_detail; });
       if (!found_.empty())
         (about == found_.end() ? found_.front() : *about).caveats += " " + each.harm;
     }

@@ -37,7 +37,9 @@ Names distinguishing_words(const Names& chains) {
       return std::ranges::all_of(
           words, [&](const Names& other) { return std::ranges::count(other, word) > 0; });
     });
-    names.push_back(own.empty() ? chains[names.size()] : fmt::format("{}", fmt::join(own, ",")));
+    const std::string& whole = chains[names.size()];
+    if (own.empty()) own = {whole.size() > max_name_length ? "baseline" : whole};
+    names.push_back(fmt::format("{}", fmt::join(own, ",")));
   }
   return names;
 }
@@ -96,7 +98,10 @@ void add_trends(const ComparedRuns& runs, std::vector<Timeline>& timelines) {
       if (has_course && !each.is_trifle && (!worst || each.group < worst->group)) worst = each;
     }
   }
-  if (!worst || worst->group == summary::HarmClass::failures) return;
+  // The p99 of two runs may be alike where their p90 is not.
+  if (!worst || worst->group == summary::HarmClass::failures ||
+      (runs.size() > 1 && worst->harm == "latency.p90"))
+    return;
   const auto& [of, path, phase, kind] = worst->quantity;
   const bool is_stale = worst->group == summary::HarmClass::wrong_answers;
   const bool is_median = path == "latency.p50" && kind.empty();

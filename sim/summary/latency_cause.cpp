@@ -43,7 +43,8 @@ Names waits_in(const Service& store, const Summary& run, MetricRef slow, const S
     // What two runs have in common explains no difference between them.
     const bool is_shared =
         &run != &reference && what == reference.services[store.name].waits_for(kind);
-    if ((only.empty() || only == kind) && !is_shared && reference.services.contains(store.name) &&
+    if ((only.empty() || only == kind) && !is_shared &&
+        (reference.services.contains(store.name) || run.workloads[slow.of].target == store.name) &&
         slow.value_in(run) > 1.25 * fast.value_in(reference))
       waits.push_back(wording::operations_of_kind(kind) + " wait for " + what);
   }

@@ -1,6 +1,7 @@
 #include "sim/findings/comparison/comparison.hpp"
 
 #include <algorithm>
+#include <array>
 #include <cctype>
 #include <cmath>
 #include <numeric>
@@ -147,7 +148,8 @@ class Sentences {
       if (!each.subject.empty()) named_.push_back(&each);
     }
     cold_sort(named_, std::greater{}, [](const Quantity* each) {
-      const double bonus = each->chart == "metrics" ? 0.1 : (each->always_shown ? 1.5 : 1);
+      const double bonus =
+          each->chart == "metrics" || each->id == "capacity" ? 0.1 : (each->always_shown ? 1.5 : 1);
       return each->is_harm ? INFINITY : bonus * each->spread();
     });
   }
@@ -200,7 +202,9 @@ class Sentences {
     const Summary& own = runs_[run].summary;
     const bool has_part =
         own.services.contains(each.metric.of) || own.workloads.contains(each.metric.of);
-    return each.differs() && each.values[run].known() && !each.worse.contains(run) &&
+    const bool is_behind =
+        each.harms.contains(run) && each.harms.at(run).group == summary::HarmClass::backlog;
+    return each.differs() && each.values[run].known() && !is_behind && !each.worse.contains(run) &&
            !each.undecided.contains(run) && (each.metric.of.empty() || has_part) &&
            !(each.values[run] == 0 ? each.says.none : each.says.better).empty();
   }
@@ -212,7 +216,7 @@ class Sentences {
     // A run that fails requests has that as its harm, and not the latency of the others.
     const bool is_fair =
         each.harms.empty() && (each.chart != "latency" || !each.says.better.empty());
-    return each.worse.contains(run) &&
+    return each.worse.contains(run) && !each.says.worse.empty() &&
            (each.harms.contains(run) || (is_fair && each.chart != "availability"));
   }
 
@@ -222,8 +226,10 @@ class Sentences {
     Items found;
     for (const Quantity* each : named_) {
       // Speed and money are no match for a harm in the same breath.
-      const bool fits = found.empty() || (found.size() == 1 && found[0]->subject != each->subject &&
-                                          found[0]->is_harm == each->is_harm);
+      const bool fits =
+          found.empty() || (found.size() == 1 && found[0]->subject != each->subject &&
+                            found[0]->is_harm == each->is_harm &&
+                            (found[0]->chart != "latency" || each->chart != "latency"));
       if (fits && (subject.empty() || each->subject == subject) &&
           std::ranges::all_of(side, [&](std::size_t run) { return (this->*holds)(*each, run); }))
         found.push_back(each);
@@ -231,17 +237,19 @@ class Sentences {
     return found;
   }
 
-  /// Returns " for writes in eu-west-1" if all runs of a side had that outage.
+  /// Returns " for writes in eu-west-1", as far as all runs of a side have that in common.
   std::string extent(const Quantity& outage, const Side& side) const {
-    std::set<std::string> texts;
+    std::array<std::set<std::string>, 3> parts;
     for (const std::size_t run : side) {
       const Summary& of = runs_[run].summary;
       const summary::Outage own = of.longest_outage(of.workloads[outage.metric.of]);
-      texts.insert((own.kind.empty() ? "" : " for " + wording::operations_of_kind(own.kind)) +
-                   (own.keys < 1 ? " on " + wording::whole_percent(own.keys) + " of keys" : "") +
-                   joined_by("in", wording::listed(own.places)));
+      parts[0].insert(own.kind.empty() ? "" : " for " + wording::operations_of_kind(own.kind));
+      parts[1].insert(own.keys < 1 ? " on " + wording::whole_percent(own.keys) + " of keys" : "");
+      parts[2].insert(joined_by("in", wording::listed(own.places)));
     }
-    return texts.size() == 1 ? *texts.begin() : "";
+    std::string text;
+    for (const auto& each : parts) text += each.size() == 1 ? *each.begin() : "";
+    return text;
   }
 
   TradeOff::Item item(const Quantity& each, const Side& side, bool is_price) const {
@@ -268,20 +276,20 @@ class Sentences {
     return each.cause && each.best != run ? each.cause(own, runs_[each.best].summary) : "";
   }
 
-  /// Names the runs unless all of the side have the same cause.
+  /// Names the runs unless all of the side have the same cause. Many runs leave room for one cause
+  /// only.
   std::string cause(const Quantity& each, const Side& side) {
+    Names causes;
+    for (const std::size_t run : side) causes.push_back(cause(each, run));
+    causes_.insert(causes.begin(), causes.end());
+    if (std::ranges::count(causes, causes[0]) == std::ssize(side)) return causes[0];
     Names clauses;
-    std::set<std::string> distinct;
-    std::size_t known = 0;
-    for (const std::size_t run : side) {
-      const std::string own = cause(each, run);
-      known += own.empty() ? 0 : 1;
-      if (own.empty() || !distinct.insert(without_numbers(own)).second || clauses.size() == 2)
-        continue;
-      causes_.insert(own);
-      clauses.push_back(fmt::format("in {}, {}", runs_[run].name, as_clause(own)));
+    std::set<std::string> told{""};
+    for (std::size_t i = side.size(); i-- > 0 && clauses.size() < (runs_.size() < 4 ? 2U : 1U);) {
+      if (told.insert(without_numbers(causes[i])).second)
+        clauses.insert(clauses.begin(),
+                       fmt::format("in {}, {}", runs_[side[i]].name, as_clause(causes[i])));
     }
-    if (distinct.size() == 1 && known == side.size()) return cause(each, side.back());
     return fmt::format("{}", fmt::join(clauses, "; "));
   }
 
@@ -318,6 +326,17 @@ class Sentences {
         found.caveats += own;
     }
     found.chart = (prices.empty() ? gains : prices)[0]->chart;
+    if (prices.empty() && gains[0]->id == "capacity") found.caveats += capacity_text(*gains[0]);
+  }
+
+  /// A projection is no price, so the run that has more capacity tells what limits another.
+  std::string capacity_text(const Quantity& capacity) const {
+    const std::size_t lower = *capacity.worse.begin();
+    const Summary& run = runs_[lower].summary;
+    const summary::Busiest& limit = run.bottlenecks(run.billed_phase())[0];
+    return fmt::format(" {} saturates at about {}, and its limit is {} ({} at this load).",
+                       runs_[lower].name, capacity.text_of(capacity.values[lower]), limit.of,
+                       resource_in_use(limit));
   }
 
   /// Returns the worst harm that no choice among the runs avoids, or null.
@@ -410,24 +429,6 @@ Findings own_findings(const ComparedRuns& runs, const std::vector<PageSetup>& se
   return found;
 }
 
-/// A projection is no price, so it gets a sentence of its own.
-std::optional<Finding> capacity_finding(const ComparedRuns& runs, const Quantity& capacity) {
-  if (!capacity.differs()) return std::nullopt;
-  const std::size_t lower = *capacity.worse.begin();
-  const auto& [name, run, differences] = runs[lower];
-  const summary::Busiest& limit = run.bottlenecks(run.billed_phase())[0];
-  const Measured most = capacity.values[capacity.best];
-  Finding found = finding(
-      TradeOff{.runs = {runs[capacity.best].name},
-               .gains = {{capacity.title, most, most,
-                          fmt::format("has more capacity (about {})", capacity.text_of(most))}}});
-  found.caveats =
-      fmt::format(" {} saturates at about {}, and its limit is {} ({} at this load).", name,
-                  capacity.text_of(capacity.values[lower]), limit.of, resource_in_use(limit));
-  found.chart = "load";
-  return found;
-}
-
 Finding no_difference(const ComparedRuns& runs, const std::optional<Row>& leading) {
   Finding found{.harm = "No clear difference was found in what clients saw.",
                 .chart = "latency",
@@ -450,6 +451,13 @@ void add_rows(const ComparedRuns& runs, const Quantities& quantities, bool of_pa
     if (each.phase_heading.empty() == of_parts ||
         !(each.differs() || (each.always_shown && has_any)))
       continue;
+    // A broker and its consumers count the same lost records.
+    const auto same_number = [](const Cell& cell, const Measured& value) {
+      return cell.value == value.value;
+    };
+    if (each.id == "lost_records" && !table.empty() && table.back().metric == each.id &&
+        std::ranges::equal(table.back().cells, each.values, same_number))
+      continue;
     if (!std::exchange(has_heading, true)) table.push_back({each.phase_heading});
     table.push_back(each.row());
     if (each.id != "outage.longest") continue;
@@ -464,8 +472,7 @@ std::optional<Row> leading_row(const Quantities& quantities) {
         each.chart == "staleness" && each.differs() && each.values[*each.worse.begin()] < 0.01;
     const bool is_drawn = each.differs() && each.id != "checks" && each.id != "nodes" &&
                           !each.id.ends_with("availability") && !is_trifle;
-    const bool is_named = !each.subject.empty() || each.id == "capacity";
-    return std::tuple(is_drawn, is_named, each.always_shown, each.spread());
+    return std::tuple(is_drawn, !each.subject.empty(), each.always_shown, each.spread());
   };
   const Quantity& most = *std::ranges::max_element(quantities, {}, weight);
   return std::get<0>(weight(most)) ? std::optional(most.row()) : std::nullopt;
@@ -528,16 +535,10 @@ Comparison compare_runs(const ComparedRuns& runs, const std::vector<PageSetup>& 
     if (std::ranges::none_of(run.summary.workloads, is_shared)) apart.runs.push_back(run.name);
   }
   if (!apart.runs.empty()) found.insert(found.begin(), finding(apart));
-  const auto capacity =
-      capacity_finding(runs, *std::ranges::find(quantities, "capacity", &Quantity::id));
-  const bool is_alike = found.empty();
-  if (is_alike && !capacity) found.push_back(no_difference(runs, answer.leading));
-  if (is_alike && capacity) found.push_back(*capacity);
+  if (found.empty()) found.push_back(no_difference(runs, answer.leading));
   const std::size_t last = std::min(found.size(), max_findings) - 1;
   found[last].caveats += caveats_of_compared(runs);
   for (const Finding& each : own_findings(runs, setups)) found.push_back(each);
-  if (!is_alike && capacity)
-    found.insert(std::ranges::find_if(found, &Finding::is_detail), *capacity);
   for (std::size_t i = max_findings; i < found.size(); ++i) found[i].is_detail = true;
   const auto [conditions, remarks] = conditions_of(runs, answer.table, sentences.causes());
   found.insert(found.end(), conditions.begin(), conditions.end());

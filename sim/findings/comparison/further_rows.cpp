@@ -89,6 +89,21 @@ class FurtherRows {
     cold_sort(all_, {}, [](const Quantity& each) { return !each.phase_heading.empty(); });
   }
 
+  /// A latency of another time than the usual one is news if it rose, or if no other one differs.
+  bool is_news(const MetricRef& latency, const std::string& usual) const {
+    if (latency.phase == usual) return latency.path != "latency.p50";
+    const MetricRef before{latency.of, latency.path, usual};
+    const auto rose = [&](const Summary& run) {
+      return latency.value_in(run) > 1.5 * before.value_in(run);
+    };
+    const auto differs = [](const Quantity& other) {
+      return other.chart == "latency" && other.differs();
+    };
+    return (latency.phase != "all" && any_run(runs_, rose)) ||
+           (std::ranges::none_of(all_, differs) && std::ranges::none_of(harms_, differs) &&
+            std::ranges::none_of(candidates_, differs, &Candidate::quantity));
+  }
+
   void add_workload(const std::string& name) {
     const std::string usual = usual_phase(runs_, name);
     const bool by_kind = !any_run(runs_, [&](const Summary& run) {
@@ -104,16 +119,9 @@ class FurtherRows {
         worst_phase(runs_, name, [](const Requests& each) { return each.latency.mean; });
     for (const std::string& phase : {usual, slowest, std::string("all")}) {
       for (const std::string statistic : {"p99", "p90", "mean", "p50"}) {
-        const Quantity each = latency_quantity(runs_, {name, "latency." + statistic, phase});
-        // The whole run only mixes its phases.
-        const bool is_mix = phase == "all" && usual != "all" && phase != slowest;
-        const auto is_latency = [](const Quantity& other) {
-          return other.chart == "latency" && other.differs();
-        };
-        if (!each.says.better.empty() &&
-            !(is_mix &&
-              (std::ranges::any_of(all_, is_latency) || std::ranges::any_of(harms_, is_latency) ||
-               std::ranges::any_of(candidates_, is_latency, &Candidate::quantity))))
+        const MetricRef metric{name, "latency." + statistic, phase};
+        const Quantity each = latency_quantity(runs_, metric);
+        if (!each.says.better.empty() && is_news(metric, usual))
           offer(each, (phase == usual ? "latency of " : "slowness of ") + name);
       }
     }
@@ -159,7 +167,10 @@ class FurtherRows {
                            : style.unit.empty() ? name_of(unit_of_metric(path))
                                                 : style.unit);
     const bool is_count = style.type == "counter" || (style.type.empty() && unit == "none");
-    const std::string phase = is_count ? "all" : phase_of_parts();
+    // Work that waits is counted in the phase in which it ends, so only the whole run tells its
+    // time.
+    const bool is_total = is_count || (style.headline && unit == "duration");
+    const std::string phase = is_total ? "all" : phase_of_parts();
     Quantity found = quantity_of({service, path, phase}, title, unit);
     found.metric.value_of = [=](const Summary& run) {
       return run.services[service].phases[phase].numbers(path);
@@ -173,18 +184,24 @@ class FurtherRows {
                     : unit == "fraction" || style.type == "ratio" ? 0.04
                                                                   : 3 * std::sqrt(most);
     found.more_is_better = style.better == "more";
-    const bool is_lacked =
-        any_run(runs_, [&](const Summary& run) { return !found.metric.value_of(run).known(); });
+    const auto lacks_part = [&](const Summary& run) { return !run.services.contains(service); };
+    const bool is_lacked = any_run(runs_, lacks_part);
+    if (any_run(runs_, [&](const Summary& run) {
+          return !lacks_part(run) && !found.metric.value_of(run).known();
+        }))
+      return;
     if (style.headline && !style.better.empty() && !is_count && !is_lacked) {
-      const std::string name = wording::in_words(path);
-      found.says.better = found.says.worse = fmt::format(
-          "had {} {} of {{}} at {}", name.find_first_of("aeiou") == 0 ? "an" : "a", name, service);
+      const std::string name = wording::in_words(path) + " at " + service;
+      found.says.better =
+          fmt::format("had a {} {} ({{}})", found.more_is_better ? "higher" : "lower", name);
+      found.says.worse =
+          fmt::format("had a {} {} ({{}})", found.more_is_better ? "lower" : "higher", name);
       found.subject = found.chart = "metrics";
     }
     // A part that one run lacks counts as zero. That it gets work done is no news.
-    const bool is_news =
+    const bool counts =
         is_lacked && most > found.min_gap && !(found.more_is_better && unit == "rate");
-    offer(found, service, is_news ? 2 : 0);
+    offer(found, service, counts ? 4 : 0);
   }
 
   void add_moved_keys() {
@@ -215,6 +232,9 @@ class FurtherRows {
     Quantity found{"capacity (projected)", "capacity", "rate", {&Summary::capacity}};
     found.format = [](double rate) { return wording::rounded(rate, 2) + "/s"; };
     found.more_is_better = true;
+    found.says.better = "has more capacity (about {})";
+    found.subject = "capacity";
+    found.chart = "load";
     // A service that limits all runs hides how the other services differ.
     const auto limited_by = [](const Summary& run) {
       const auto& busiest = run.bottlenecks(run.billed_phase());

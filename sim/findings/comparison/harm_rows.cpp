@@ -53,7 +53,7 @@ class HarmRows {
     row.subject = subject_of(harm);
     row.chart = chart;
     row.is_harm = row.always_shown = true;
-    if (harm.group != HarmClass::slowness) row.min_ratio = 1.25;
+    row.min_ratio = harm.group == HarmClass::slowness ? 1.2 : 1.25;
     return all_.emplace_back(std::move(row));
   }
 
@@ -116,13 +116,19 @@ class HarmRows {
         return 1 / std::sqrt(metric.requests_in(of).stale_reads);
       };
       row.none_may_be_chance = share_stale_risk(runs_);
+      // No sampled read may have been stale.
+      row.cause = [](const Summary& of, const Summary&) {
+        const std::string risk = of.risk("stale_reads");
+        return risk.empty() ? of.services[of.measured.front().name].not_guaranteed : risk;
+      };
       const MetricRef usual{metric.of, path, usual_phase(runs_, metric.of)};
       if (metric.phase != usual.phase && metric.phase != "all")
         add_below("  without faults", path, "fraction", quantity_of(usual, "", "").metric.value_of);
     } else if (harm.group == HarmClass::backlog) {
       const std::string lag = path.starts_with("replication") ? "replication lag" : "lag";
       add_plain(lag + " of " + metric.of + " at most", "duration", "metrics",
-                {"", "kept " + metric.of + " within {}", "let " + metric.of + " fall {} behind"})
+                {"kept " + metric.of + " up to date", "kept " + metric.of + " up to date",
+                 "let " + metric.of + " fall {} behind"})
           .min_gap = 0.5;
     } else {
       const std::string count =

@@ -12,7 +12,7 @@ namespace {
 struct TimelineRow {
   static constexpr std::size_t steps = 60;
   std::vector<std::string> places;
-  std::array<double, steps> served{}, weight{};
+  std::array<double, steps> served{}, weight{}, peak{};
 
   /// NaN where nothing was sent.
   double share(std::size_t step) const { return served[step] / weight[step]; }
@@ -36,35 +36,40 @@ void add_sample(const Run& run, const SeriesRow& sample, TimelineRow& row) {
   const double end = std::min<double>(begin + seconds(run.interval()) / step, TimelineRow::steps);
   for (double at = std::max(0.0, std::floor(begin)); at < end; ++at) {
     const double overlap = std::min(end, at + 1) - std::max(begin, at);
-    row.served[static_cast<std::size_t>(at)] += overlap * sample.value;
-    row.weight[static_cast<std::size_t>(at)] += overlap;
+    const auto i = static_cast<std::size_t>(at);
+    row.served[i] += overlap * sample.value;
+    row.weight[i] += overlap;
+    row.peak[i] = std::max(row.peak[i], sample.value);
   }
 }
 
 }  // namespace
 
 Json trends_json(const Run& run, const Series& series) {
-  std::set<std::string_view> metrics{"latency_p50", "latency_p99", "stale_fraction",
-                                     "replication_lag"};
+  const std::set<std::string_view> of_workloads{"latency_p50", "latency_p99", "stale_fraction"};
+  std::set<std::string_view> lags{"replication_lag"};
   for (const ServiceSettings& service : run.scenario().services) {
     const Figures figures = service.model->figures(service.parameters.get());
     for (const EventKind* each : figures.kinds()) {
       if (each->reason != nullptr && each->reason->role == Reason::Role::lag)
-        metrics.insert(each->figure);
+        lags.insert(each->figure);
     }
   }
   std::map<std::pair<std::string_view, std::string_view>, TimelineRow> rows;
   for (const SeriesRow& sample : series) {
-    if ((sample.scope == "workload" || sample.scope == "service") &&
-        metrics.contains(sample.metric))
+    if ((sample.scope == "workload" && of_workloads.contains(sample.metric)) ||
+        (sample.scope == "service" && lags.contains(sample.metric)))
       add_sample(run, sample, rows[{sample.name, sample.metric}]);
   }
   Json trends = Json::object();
   for (const auto& [key, row] : rows) {
     if (std::ranges::max(row.served) == 0) continue;
     Json& values = trends[std::string(key.first)][std::string(key.second)];
-    for (std::size_t i = 0; i < TimelineRow::steps; ++i)
-      values.push_back(row.weight[i] > 0 ? Json(std::round(1e6 * row.share(i)) / 1e6) : Json());
+    const bool is_lag = lags.contains(key.second);
+    for (std::size_t i = 0; i < TimelineRow::steps; ++i) {
+      const double value = is_lag ? row.peak[i] : row.share(i);
+      values.push_back(row.weight[i] > 0 ? Json(std::round(1e6 * value) / 1e6) : Json());
+    }
   }
   return trends;
 }
