@@ -79,6 +79,9 @@ class Hunting(unittest.TestCase):
                              ("raft --shards 3", "linearizable")]:
             answer = hunt_json(f"{store} --load 20/s --duration 5s --seeds 2")
             self.assertIn(f"checked: {check}", answer.pop("text"))
+            self.assertRegex(answer.pop("notes")[0], f"^checked: {check}")
+            self.assertEqual(answer.pop("headline"),
+                             "no violation found in 2 random fault schedules")
             self.assertEqual(answer, {"verdict": "not_violated", "check": check, "schedules": 2,
                                       "scenario": None, "diagram": None})
 

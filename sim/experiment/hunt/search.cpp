@@ -127,12 +127,13 @@ class Hunt {
     }
     describe(smallest, crashes ? "" : claim);
     HuntResult result{smallest, 0, {}, schedules, claim};
-    if (!finding.text.empty()) result.notes.push_back("what went wrong: " + finding.text);
-    result.notes.insert(result.notes.end(), finding.harm.begin(), finding.harm.end());
+    if (!finding.text.empty()) result.notes.push_back({"what went wrong: " + finding.text});
+    for (const std::string& harm : finding.harm) result.notes.push_back({harm});
     if (const auto saved = runner_.read(smallest); saved && wipes_state(*saved)) {
-      result.notes.emplace_back(
-          "caveat: a crash here can wipe a node's data (durability, lost_disk), which many correct "
-          "protocols do not survive");
+      result.notes.push_back(
+          {"caveat: a crash here can wipe a node's data (durability, lost_disk), which many "
+           "correct "
+           "protocols do not survive"});
     }
     return result;
   }
@@ -146,7 +147,7 @@ class Hunt {
     describe(idle.scenario, check);
     const std::string text = fmt::format("what went wrong: all {} failed, even without a fault.",
                                          wording::operations_of_kind(kind));
-    return {idle.scenario, 0, {text}, options_.seeds, check};
+    return {idle.scenario, 0, {HuntNote{text}}, options_.seeds, check};
   }
 
   static void expect_served(Json& scenario, const Json& requests) {
@@ -295,29 +296,28 @@ class Hunt {
   }
 
   /// For a hunt that found nothing. Tries each unclaimed kind with a tenth of the seeds.
-  std::vector<std::string> limits_of_search() {
-    std::vector<std::string> notes{fmt::format(
+  std::vector<HuntNote> limits_of_search() {
+    std::vector<HuntNote> notes{HuntNote{fmt::format(
         "checked: {}{}, {}{}", options_.claim, sampled_ ? " (in a sample of each run)" : "",
         checked_invariants_ && options_.by_default ? "invariants at every step, " : "",
         can_check_recovery() ? "and recovery after the faults"
                              : "but not recovery, which needs faults that end and ordinary "
-                               "requests that succeed without them")};
+                               "requests that succeed without them")}};
     if (read_backs_ > 0) {
-      notes.push_back("checked: visibility of a fresh write, after " +
-                      wording::counted(static_cast<double>(read_backs_), "schedule"));
+      notes.push_back({"checked: visibility of a fresh write, after " +
+                       wording::counted(static_cast<double>(read_backs_), "schedule")});
     } else if (options_.claim == "convergence") {
-      notes.emplace_back("not checked: visibility of a fresh write");
+      notes.push_back({"not checked: visibility of a fresh write"});
     }
     if (stuck_without_state_)
-      notes.emplace_back(
-          "not counted: service did not come back after crashes that can wipe a node's data "
-          "(durability, lost_disk)");
+      notes.push_back(
+          {"not counted: service did not come back after crashes that can wipe a node's data "
+           "(durability, lost_disk)"});
     if (refused_duplicate_)
-      notes.emplace_back(
-          "not counted: a refused write took effect while messages were duplicated. To count it, "
-          "name duplicate and other kinds in --faults");
+      notes.push_back({"not counted: a refused write took effect while messages were duplicated",
+                       ". To count it, name duplicate and other kinds in --faults"});
     if (options_.claim == InvariantWatch::check_name && !checked_invariants_)
-      notes.front() = "not checked: invariants, since no node declared one or reported a term";
+      notes.front().text = "not checked: invariants, since no node declared one or reported a term";
     wanted_ = HuntFinding::violation;
     std::vector<std::string> untried = hazard_names();
     for (const std::string& kind : hazard_names(counted_.hazards)) std::erase(untried, kind);
@@ -328,8 +328,8 @@ class Hunt {
       if (!broken) continue;
       std::erase(untried, kind);
       notes.push_back(
-          fmt::format("not counted: {} is violated with {}, but {}. To count it, add --faults {}",
-                      options_.claim, kind, excuse, fmt::join(hazard_names(more), ",")));
+          {fmt::format("not counted: {} is violated with {}, but {}", options_.claim, kind, excuse),
+           fmt::format(". To count it, add --faults {}", fmt::join(hazard_names(more), ","))});
     }
     for (std::string& kind : untried) {
       if (counted_.unclaimed.contains(kind) && options_.seeds >= 10)
@@ -339,7 +339,7 @@ class Hunt {
     }
     if (!untried.empty())
       notes.push_back(
-          fmt::format("not tried: {} (choose with --faults)", fmt::join(untried, ", ")));
+          {fmt::format("not tried: {}", fmt::join(untried, ", ")), " (choose with --faults)"});
     return notes;
   }
 

@@ -28,11 +28,16 @@ struct HuntOptions {
   bool by_default = false;           ///< the user named no check, so invariants are checked too
 };
 
+struct HuntNote {
+  std::string text;
+  std::string advice{};  ///< It continues the text on the command line, and names options.
+};
+
 struct HuntResult {
   std::optional<Json> smallest;  ///< the smallest violating scenario found; none if the check held
   std::size_t undecided = 0;     ///< if there is none: the runs that the checker could not decide
   /// What went wrong in the smallest scenario, or else what was and was not tested.
-  std::vector<std::string> notes;
+  std::vector<HuntNote> notes;
   std::uint64_t schedules = 0;  ///< that were tried, up to the first that failed
   std::string check{};          ///< the one that was violated, or else the claim
 };

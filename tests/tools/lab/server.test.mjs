@@ -55,6 +55,28 @@ test('a typed line is read by the program, and reaches no file or plug-in', asyn
   assert.match(await init(`etcd --set /overlay=${own}`), /only the scenario file/);
 });
 
+test('a hunt answers with fields, beside the text of the terminal', async (t) => {
+  const lab = await startLab();
+  t.after(lab.stop);
+  const hunt = async (/** @type {object} */ db) => {
+    const keys = {uniform: true, count: 2};
+    const users = {target: 'db', arrivals: {poisson: '20/s'}, keys, mix: {get: 1, put: 1}};
+    const text = JSON.stringify({duration: '3s', services: {db}, workloads: {users}});
+    const lines = await (await post(lab, 'jobs/hunt', {id: 'new', text})).text();
+    return JSON.parse(lines.trim().split('\n').at(-1));
+  };
+  const broken = await hunt({model: 'leader_follower', nodes: 3, read_from: 'any'});
+  assert.deepEqual([broken.answer.verdict, broken.answer.diagram], ['violated', null]);
+  assert.ok(broken.text.startsWith(`${broken.answer.headline}\n`));
+  assert.match(broken.answer.notes[0], /^what went wrong: [^\n]+$/);
+  assert.ok(JSON.parse(broken.files['broken.json']).expect);
+
+  const held = await hunt({model: 'raft', nodes: 3});
+  assert.equal(held.answer.headline, 'no violation found in 100 random fault schedules');
+  assert.match(held.text, /choose with\s+--faults/);
+  assert.doesNotMatch(held.answer.notes.join(), /--faults/);
+});
+
 test('serves its page, and gives the numbers of faultline run', async (t) => {
   const text = JSON.stringify({
     duration: '4s',

@@ -66,6 +66,14 @@ std::string hunted_fault_text(Json fault) {
   return text.substr(1);
 }
 
+/// Precondition: the hunt has found no violation.
+std::string headline_of(const HuntResult& result) {
+  if (result.undecided == 0)
+    return fmt::format("no violation found in {} random fault schedules", result.schedules);
+  return fmt::format("{} is unknown in {} of {} runs, with no violation found in the others",
+                     result.check, result.undecided, result.schedules);
+}
+
 std::string hunt_result_text(const HuntResult& result) {
   std::string text;
   if (result.smallest) {
@@ -73,14 +81,10 @@ std::string hunt_result_text(const HuntResult& result) {
     text = fmt::format("the smallest failing scenario has {}{}\n",
                        faults_in_words(*result.smallest), faults.empty() ? "" : ":");
     for (const Json& fault : faults) text += layout::wrap("  ", hunted_fault_text(fault), 4);
-  } else if (result.undecided > 0) {
-    text = fmt::format("{} is unknown in {} of {} runs, with no violation found in the others\n",
-                       result.check, result.undecided, result.schedules);
   } else {
-    text = fmt::format("no violation found in {} random fault schedules (try more with --seeds)\n",
-                       result.schedules);
+    text = headline_of(result) + (result.undecided > 0 ? "\n" : " (try more with --seeds)\n");
   }
-  for (const std::string& note : result.notes) text += layout::wrap("", note, 2);
+  for (const HuntNote& note : result.notes) text += layout::wrap("", note.text + note.advice, 2);
   return text;
 }
 
@@ -92,19 +96,21 @@ int run_hunt(const HuntCommandOptions& options, const std::string& unclaimed) {
     if (!options.json) fmt::print("{}", text);
     std::fflush(stdout);  // or each child would print it again
   };
+  std::string headline;
   HuntResult result = hunt_for_violation(
-      options, registry(), console(), [&](const Json& found, const std::string& headline) {
-        say(fmt::format("{} with seed {} and {}\n", headline, found["seed"].get<std::uint64_t>(),
-                        faults_in_words(found)));
+      options, registry(), console(), [&](const Json& found, const std::string& violation) {
+        headline = fmt::format("{} with seed {} and {}", violation,
+                               found["seed"].get<std::uint64_t>(), faults_in_words(found));
+        say(headline + "\n");
       });
-  if (!unclaimed.empty() && !result.smallest) result.notes.push_back(unclaimed);
+  if (!unclaimed.empty() && !result.smallest) result.notes.push_back({unclaimed});
   if (result.smallest) write_json(options.out, *result.smallest);
   say(hunt_result_text(result));
   std::string diagram;
   if (result.smallest) {
     const std::string folder =
         options.out.ends_with(".json") ? options.out.substr(0, options.out.size() - 5) : "broken";
-    if (options.json || result.check == InvariantWatch::check_name) {
+    if (!options.no_report && (options.json || result.check == InvariantWatch::check_name)) {
       Scenario smallest = read_scenario(Document::parse(result.smallest->dump(), options.out),
                                         registry(), folder_of_scenario(options.scenario));
       smallest.detect_warmup = false;
@@ -116,6 +122,8 @@ int run_hunt(const HuntCommandOptions& options, const std::string& unclaimed) {
   }
   const bool unknown = result.undecided > 0;
   if (options.json) {
+    Json notes = Json::array();
+    for (const HuntNote& note : result.notes) notes.push_back(note.text);
     print_json({{"verdict", result.smallest ? "violated"
                             : unknown       ? "unknown"
                                             : "not_violated"},
@@ -123,6 +131,8 @@ int run_hunt(const HuntCommandOptions& options, const std::string& unclaimed) {
                 {"schedules", result.schedules},
                 {"scenario", result.smallest ? Json(options.out) : Json()},
                 {"diagram", diagram.empty() ? Json() : Json(diagram)},
+                {"headline", result.smallest ? headline : headline_of(result)},
+                {"notes", notes},
                 {"text", screen}});
   }
   return result.smallest ? exit_unmet : unknown ? exit_undecided : exit_ok;
@@ -220,6 +230,7 @@ void add_hunt_options(CLI::App& command, HuntCommandOptions& options) {
                   "the scenario)")
       ->type_name("FILE");
   command.add_flag("--json", options.json, "print the verdict as JSON, and draw the violation");
+  command.add_flag("--no-report", options.no_report, "do not draw the violation");
   command.footer(
       "exit status: 0 no violation found, 1 violated, 2 bad input, 4 unknown\n"
       "example: faultline hunt scenarios/replication/failover.json --check linearizable -j 2");

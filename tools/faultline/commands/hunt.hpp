@@ -15,6 +15,7 @@ struct HuntCommandOptions : HuntOptions {
   bool seeds_given = false;
   bool path_given = true;  ///< false if the scenario was found by its name
   bool json = false;
+  bool no_report = false;
   std::string out;  ///< the file for what was found
 };
 

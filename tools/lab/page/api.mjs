@@ -16,7 +16,7 @@ const watchMilliseconds = 500;
 /**
  * Runs a command, passes on its lines, and returns the terminal's text and the files it wrote.
  * @param {string} command @param {object} body @param {JobOptions} [options]
- * @returns {Promise<{text: string, files: Record<string, string>}>}
+ * @returns {Promise<{text: string, files: Record<string, string>, answer?: object}>}
  */
 async function execute(command, body, {signal, onLine} = {}) {
   /** @type {any} */
@@ -116,9 +116,9 @@ export async function run({id, text}, {slot = 0, signal, onLine} = {}) {
  * @returns {Promise<{json: any, text: string}>}
  */
 export async function tool(name, job, {signal, onProgress} = {}) {
-  const {files, text} = await execute(name, job, {signal, onLine: onProgress});
+  const {files, text, answer} = await execute(name, job, {signal, onLine: onProgress});
   const written = JSON.parse(Object.values(files)[0] ?? 'null');
-  return {json: name === 'hunt' ? {scenario: written} : written, text};
+  return {json: answer ? {...answer, scenario: written} : written, text};
 }
 
 /**

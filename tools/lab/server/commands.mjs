@@ -1,5 +1,6 @@
 // The commands that the page can run, for both back ends. An answer is JSON Lines: the program's
 // own lines, unparsed, then {type: 'done', text, files} or {type: 'error', message, problems}.
+// A command that prints JSON adds its keys to the `done` line as `answer`.
 import {messageOf, problemsIn, Refusal} from './errors.mjs';
 
 /** @typedef {{args: string[], files: string[], optional?: boolean}} Command and what it writes */
@@ -77,7 +78,7 @@ export function commandFor(name, {text, from, to}, processes) {
       };
     case 'hunt':
       return {
-        args: [name, '--out', 'out/broken.json', ...parallel],
+        args: [name, '--out', 'out/broken.json', '--json', '--no-report', ...parallel],
         files: ['broken.json'],
         optional: true,
       };
@@ -106,7 +107,12 @@ export function doneLine(command, {text, messages, files}, path, name) {
   if (missing && !command.optional) {
     throw new Error(messages || text || `The simulator wrote no ${missing}.`);
   }
-  return {type: 'done', text: withoutTemporaryFiles(text, path, name).trimEnd(), files};
+  const printsJson = command.args.includes('--json');
+  const start = text.search(/^\{$/m); // A plug-in may have printed lines before the object.
+  if (printsJson && start < 0) throw new Error(messages || text);
+  const {text: screen, ...answer} = printsJson ? JSON.parse(text.slice(start)) : {text};
+  const done = {type: 'done', text: withoutTemporaryFiles(screen, path, name).trimEnd(), files};
+  return printsJson ? {...done, answer} : done;
 }
 
 /** @param {unknown} error @param {string} path @param {string} name */

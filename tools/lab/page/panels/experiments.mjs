@@ -153,15 +153,14 @@ function faultText(value) {
     .join('; ');
 }
 
-/** @param {{json: Json, text: string}} props */
-export function Hunt({json: {scenario: smallest}, text}) {
-  const isVerdict = /(is violated|fails) with seed| is unknown in |^no violation found/;
-  const line = text.split('\n').find((each) => isVerdict.test(each));
-  const verdict = `${(line ?? text).replace(/ \(try more.*/, '').trim()}.`;
-  // The notes are wrapped, and their advice on options does not apply in the lab.
-  const notes = (text.match(/^(what went wrong|checked|not counted|not tried): .*(\n .*)*/gm) ?? [])
-    .map((note) => note.replace(/\s+/g, ' ').replace(/(\. To count it.*| \(choose with.*|\.)$/, ''))
-    .map((note) => `${note[0].toUpperCase()}${note.slice(1)}.`);
+/** @param {{json: Json}} props */
+export function Hunt({json: {scenario: smallest, check, headline, notes: clauses}}) {
+  const verdict = `${headline}.`;
+  const services = Object.keys(smallest?.services ?? {});
+  const notes = clauses.map((/** @type {string} */ note) => {
+    const keepsCase = services.some((name) => note.startsWith(`${name} `));
+    return (keepsCase ? note[0] : note[0].toUpperCase()) + note.slice(1) + (note.endsWith('.') ? '' : '.');
+  });
   if (!smallest) return findings([verdict, 'This is no proof.', ...notes]);
   /** @type {Json[]} */
   const faults = smallest.faults ?? [];
@@ -178,7 +177,7 @@ export function Hunt({json: {scenario: smallest}, text}) {
   );
   const applied = 'Replaced faults, seed and expect. At this load the violation may not occur.';
   // A failure to recover is expected of clients that only the smallest scenario has.
-  const fitsOwnLoad = faults.length > 0 && !verdict.startsWith('recovery ');
+  const fitsOwnLoad = faults.length > 0 && check !== 'recovery';
   const size = faults.length > 0 ? counted(faults.length, 'fault') : 'no fault at all';
   return html`${findings([verdict, `The smallest failing scenario needs ${size}.`, ...notes])}
     ${faults.length > 0 && table(['fault', 'at', 'for', ''], rows)}
