@@ -1,26 +1,60 @@
 // Names the fault, change or surge that set an episode off.
 #include <algorithm>
+#include <array>
 #include <cmath>
+
+#include <fmt/ranges.h>
 
 #include "sim/findings/clauses.hpp"
 
 namespace faultline::findings {
 namespace {
 
-/// "the crash of db/0"
+/// A fault of `kind` that the user has not labelled has the label "`word` TARGET", or `word` alone.
+struct FaultNoun {
+  std::string_view kind, word, noun, preposition = "of";
+};
+constexpr auto fault_nouns = std::to_array<FaultNoun>({
+    {"partition", "partition", "network partition", ""},
+    {"crash", "crash", "crash"},
+    {"random_crashes", "random_crashes", "random crashes"},
+    {"region_outage", "region_outage", "region outage"},
+    {"pause", "pause", "pause"},
+    {"slow", "slow", "slowdown"},
+    {"link", "slow", "slowdown"},
+    {"link", "packet loss", "packet loss", ""},
+    {"clock", "clock skew", "clock skew"},
+    {"delay", "delay", "injected delay", "at"},
+    {"abort", "abort", "injected errors", "at"},
+    {"flush", "flush", "flush"},
+});
+
+/// Whether the label is `plain`, with or without the number that tells equal labels apart.
+bool is_label(const std::string& label, const std::string& plain) {
+  return label == plain ||
+         (label.starts_with(plain + " ") &&
+          label.find_first_not_of("0123456789", plain.size() + 1) == std::string::npos);
+}
+
+/// "the crash of db/0", or `the fault "x"` if the user has chosen its label.
 std::string fault_text(const summary::Fault& fault) {
   if (wording::is_change(fault.kind)) return change_text(fault);
-  // A label that is only the kind of the fault does not say what it hit.
-  const bool is_plain =
-      fault.kind == fault.fault && fault.kind != "partition" && fault.what.size() <= 24;
-  const std::string target = is_plain ? fault.what : "";
-  const std::string name =
-      wording::fault_name(fault.fault) + (target.empty() ? "" : " of " + target);
-  // The name of a host does not say what runs on it.
-  const std::string service =
-      fault.services.size() == 1 && !name.ends_with('"') ? fault.services[0] : "";
-  return (fault.fault + target).find(service) == std::string::npos ? name + " (" + service + ")"
-                                                                   : name;
+  Names ends = fault.targets.empty() ? Names() : fault.targets[0];
+  std::erase(ends, "rest");
+  const std::string target =
+      fault.kind == "link" ? fmt::format("{}", fmt::join(ends, ", ")) : fault.what;
+  for (const auto& [kind, word, noun, preposition] : fault_nouns) {
+    const bool has_target = is_label(fault.fault, fmt::format("{} {}", word, target));
+    if (kind != fault.kind || !(has_target || is_label(fault.fault, std::string(word)))) continue;
+    const bool is_told =
+        !preposition.empty() && !target.empty() && (has_target || target.size() <= 24);
+    const std::string name = is_told ? fmt::format("the {} {} {}", noun, preposition, target)
+                                     : fmt::format("the {}", noun);
+    // The name of a host does not say what runs on it.
+    const std::string service = fault.services.size() == 1 ? fault.services[0] : "";
+    return name.find(service) == std::string::npos ? name + " (" + service + ")" : name;
+  }
+  return fmt::format("the fault \"{}\"", fault.fault);
 }
 
 }  // namespace

@@ -1,5 +1,6 @@
 #include "sim/summary/legacy.hpp"
 
+#include <algorithm>
 #include <string_view>
 
 namespace faultline::summary {
@@ -37,6 +38,13 @@ void recover_legacy_fields(Check& check, const Summary& run) {
   check.checker = check.name.substr(0, check.name.find(" of "));
   check.subject = text_after(check.name, " of ");
   if (check.subject.empty() && run.measured.size() == 1) check.subject = run.measured.front().name;
+}
+
+std::string legacy_first_target(const Fault& fault) {
+  std::string name = fault.what;
+  for (const char* separator : {": ", ", ", " | ", " > ", " (", " from "})
+    name.resize(std::min(name.find(separator), name.size()));
+  return name;
 }
 
 }  // namespace faultline::summary

@@ -9,5 +9,7 @@ namespace faultline::summary {
 /// Precondition: its findings have their `quotes`.
 void recover_legacy_fields(Service& service);
 void recover_legacy_fields(Check& check, const Summary& run);
+/// Finds the first target in the description of a fault that has no `targets`.
+std::string legacy_first_target(const Fault& fault);
 
 }  // namespace faultline::summary

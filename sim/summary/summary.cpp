@@ -8,6 +8,7 @@
 #include "sim/run/wording.hpp"
 #include "sim/scenario/fault/phase_names.hpp"
 #include "sim/scenario/json/spelling.hpp"
+#include "sim/summary/legacy.hpp"
 
 namespace faultline::summary {
 namespace {
@@ -115,11 +116,7 @@ Guesses Guesses::other_limits(const Names& pointers) const {
 
 std::string Fault::first_target() const {
   if (!targets.empty()) return targets[0].empty() ? "" : targets[0][0];
-  // Results of earlier releases have only the description.
-  std::string name = what;
-  for (const char* separator : {": ", ", ", " | ", " > ", " (", " from "})
-    name.resize(std::min(name.find(separator), name.size()));
-  return name;
+  return legacy_first_target(*this);
 }
 
 bool Requests::understates(const std::string& path) const {
