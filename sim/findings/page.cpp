@@ -107,15 +107,10 @@ void add_legends(Page& page, const Summary& run) {
 }
 
 std::string settings_text(const std::vector<summary::DifferingSetting>& settings,
-                          const Summary& first) {
+                          const Summary& /*first*/) {
   Names all;
-  for (const auto& [path, values] : settings) {
-    const std::string lone = "services." + first.services.front().name + ".";
-    const std::size_t start = first.services.size() == 1 && path.starts_with(lone) ? lone.size()
-                              : path.starts_with("faults.")                        ? 0
-                                                            : path.find('.') + 1;
-    all.push_back(fmt::format("{} {}", path.substr(start), fmt::join(values, " | ")));
-  }
+  for (const auto& each : settings)
+    all.push_back(fmt::format("{} {}", each.name, fmt::join(each.values, " | ")));
   return fmt::format("Settings that differ: {}.", fmt::join(all, ", "));
 }
 
@@ -129,8 +124,8 @@ bool waited_for_a_timer(const Summary& run) {
 
 Table settings_table(const std::vector<summary::DifferingSetting>& settings, const Names& names) {
   Table table{"settings", "what differs", names};
-  for (const auto& [path, values] : settings) {
-    table.rows.push_back({path.substr(path.find('.') + 1)});
+  for (const auto& [path, values, name] : settings) {
+    table.rows.push_back({name});
     for (const std::string& value : values) table.rows.back().cells.push_back({value});
   }
   return table;

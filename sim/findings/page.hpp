@@ -22,7 +22,8 @@ struct PageSetup {
   Names phrases{};        ///< They describe the design, its load and its faults.
   std::string command{};  ///< It is empty if it was not recorded.
   std::vector<Gauge> gauges{};
-  std::vector<Gauge> clauses{};  ///< Each is told if its metric is above zero.
+  std::vector<Gauge> clauses{};    ///< Each is told if its metric is above zero.
+  summary::TypedSettings typed{};  ///< comparison.json keeps them.
   FAULTLINE_FIELDS(phrases, command, gauges, clauses)
 };
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
-#include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "sim/core/standard_names.hpp"
 #include "sim/core/statistics/interval.hpp"
@@ -13,22 +13,38 @@
 namespace faultline::summary {
 namespace {
 
-std::string setting_text(const Json& value) {
-  constexpr std::size_t max_length = 40;
+/// A list or an object is written as "(work 2ms, get db)".
+std::string setting_text(const Json& value, bool is_element = false) {
   if (value.is_null()) return "-";
   for (const char* key : {"preset", "model", "label"}) {
     if (member_at(value, {key}).is_string()) return value[key].get<std::string>();
   }
   if (value.is_string()) return value.get<std::string>();
-  std::string text = value.dump(-1, ' ', true);
-  std::erase(text, '"');
-  return text.size() > max_length ? text.substr(0, max_length - 3) + "..." : text;
+  if (value.is_primitive()) return value.dump();
+  Names parts;
+  for (const auto& each : value.items()) {
+    parts.push_back(value.is_array() ? setting_text(each.value(), each.value().size() == 1)
+                                     : each.key() + " " + setting_text(each.value()));
+  }
+  const std::string text = fmt::format("{}", fmt::join(parts, ", "));
+  return parts.empty() ? "none" : is_element ? text : "(" + text + ")";
 }
 
-void collect_settings(const std::string& path, const std::vector<Json>& values,
+Json by_position(const Json& list) {
+  Json object = Json::object();
+  for (const Json& each : list) object[std::to_string(object.size())] = each;
+  return object;
+}
+
+void collect_settings(const std::string& path, std::vector<Json> values, bool by_element,
                       std::vector<DifferingSetting>& found) {
   const auto all = [&](const auto& holds) { return std::ranges::all_of(values, holds); };
   if (all([&](const Json& value) { return value == values.front(); })) return;
+  const auto is_like_first = [&](const Json& list) {
+    return list.is_array() && list.size() == values[0].size() && list[0].is_object();
+  };
+  if (by_element && !values[0].empty() && all(is_like_first))
+    std::ranges::transform(values, values.begin(), by_position);
   if (!all([](const Json& value) { return value.is_object(); }) || path == "topology.regions") {
     found.push_back({path, {}});
     for (const Json& value : values) found.back().values.push_back(setting_text(value));
@@ -48,8 +64,37 @@ void collect_settings(const std::string& path, const std::vector<Json>& values,
     members.reserve(values.size());
     for (const Json& value : values) members.push_back(member_at(value, {key}));
     collect_settings(fmt::format("{}{}{}", path, path.empty() ? "" : ".", standard_key(key)),
-                     members, found);
+                     std::move(members), by_element, found);
   }
+}
+
+/// Adds the row of a typed name to `shown`, unless nothing that it stands for differs. Clears the
+/// names of the settings in `all` that the row replaces.
+void add_typed(const std::string& name, const std::vector<TypedSettings>& typed,
+               std::vector<DifferingSetting>& all, std::vector<DifferingSetting>& shown) {
+  Names values, paths;
+  for (const TypedSettings& side : typed) {
+    const auto own = std::ranges::find(side, name, &TypedSetting::name);
+    values.push_back(own == side.end() ? "-" : own->value);
+    if (own != side.end()) paths.insert(paths.end(), own->sets.begin(), own->sets.end());
+  }
+  const bool all_typed = std::ranges::count(values, "-") == 0;
+  if (std::ranges::equal(values, Names(values.size(), values[0]))) return;
+  std::optional<DifferingSetting> row;
+  for (DifferingSetting& each : all) {
+    const auto is_within = [&](const std::string& path) {
+      return (each.setting + ".").starts_with(path + ".");
+    };
+    if (std::ranges::none_of(paths, is_within)) continue;
+    if (!row) row = DifferingSetting{name, values, name};
+    // A setting that took the value as it was typed also has the values of the other sides.
+    const bool is_same = std::ranges::equal(
+        values, each.values,
+        [](const auto& own, const auto& run) { return own == "-" || own == run; });
+    if (is_same) row->values = each.values;
+    if (is_same || all_typed) each.name.clear();
+  }
+  if (row) shown.push_back(*row);
 }
 
 /// A t-test of two independent means, as strict as the paired tests are after Holm's correction.
@@ -112,21 +157,42 @@ Significance significance(const std::vector<ComparedRun>& runs, const ComparedMe
   return differs ? Significance::significant : Significance::not_significant;
 }
 
-std::vector<DifferingSetting> differing_settings(std::vector<Json> scenarios) {
+std::vector<DifferingSetting> differing_settings(std::vector<Json> scenarios, bool by_element) {
   for (Json& scenario : scenarios) {
     for (const char* key : {"$schema", "name", "description", "folder", "expect", "interval",
                             "overlay", "guesses", "resamples"}) {
       scenario.erase(key);
     }
-    Json faults = Json::object();
-    for (const Json& fault : member_at(scenario, {"faults"})) {
-      faults[std::to_string(faults.size())] = fault;
-    }
-    scenario["faults"] = faults;
+    scenario["faults"] = by_position(member_at(scenario, {"faults"}));
   }
   std::vector<DifferingSetting> found;
-  collect_settings("", scenarios, found);
+  collect_settings("", std::move(scenarios), by_element, found);
   return found;
+}
+
+std::vector<DifferingSetting> shown_settings(const std::vector<Json>& scenarios,
+                                             const std::vector<TypedSettings>& typed) {
+  std::vector<DifferingSetting> all = differing_settings(scenarios, true);
+  const Json& services = member_at(scenarios[0], {"services"});
+  const bool is_lone = services.is_object() && services.size() == 1;
+  const std::string lone = is_lone ? "services." + services.begin().key() + "." : "";
+  for (DifferingSetting& each : all) {
+    const std::string& path = each.setting;
+    each.name = path.substr(is_lone && path.starts_with(lone) ? lone.size()
+                            : path.starts_with("faults.") || path.starts_with("changes.")
+                                ? 0
+                                : path.find('.') + 1);
+  }
+  std::vector<DifferingSetting> shown;
+  for (const TypedSettings& side : typed) {
+    for (const TypedSetting& each : side) {
+      if (std::ranges::count(shown, each.name, &DifferingSetting::name) == 0)
+        add_typed(each.name, typed, all, shown);
+    }
+  }
+  std::erase_if(all, [](const DifferingSetting& each) { return each.name.empty(); });
+  shown.insert(shown.end(), all.begin(), all.end());
+  return shown;
 }
 
 }  // namespace faultline::summary

@@ -49,10 +49,25 @@ Significance significance(const std::vector<ComparedRun>& runs, const ComparedMe
 struct DifferingSetting {
   std::string setting;  ///< "services.store.read_quorum"
   Names values;         ///< by run; "-" where it is not set
+  std::string name{};   ///< Screens show this name: "read_quorum", or "R" if that was typed.
   FAULTLINE_FIELDS(setting, values)
 };
 
+/// A setting in the name of one side, as in "redis:down-after-milliseconds=1000".
+struct TypedSetting {
+  std::string name, value;
+  Names sets{};  ///< These are the paths of the settings that it stands for.
+  FAULTLINE_FIELDS(name, value, sets)
+};
+using TypedSettings = std::vector<TypedSetting>;
+
 /// Of scenarios as run. Of services with different models, only the parameters that all have.
-std::vector<DifferingSetting> differing_settings(std::vector<Json> scenarios);
+/// With `by_element`, lists of objects that are equally long are compared element by element.
+std::vector<DifferingSetting> differing_settings(std::vector<Json> scenarios,
+                                                 bool by_element = false);
+/// The same for people: typed settings come first, and replace the settings that they stand for.
+/// `typed` has one list for each scenario.
+std::vector<DifferingSetting> shown_settings(const std::vector<Json>& scenarios,
+                                             const std::vector<TypedSettings>& typed);
 
 }  // namespace faultline::summary

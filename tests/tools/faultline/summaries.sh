@@ -44,7 +44,7 @@ never_says "can lose"
 expect 0 compare "$scenarios"/cap/quorum-{cp,ap}.json --verbose
 says "monotonic reads"
 says "after partition"
-says "store.on_partition"
+says "  on_partition "
 
 # The terminal and the report open with the same findings, which `report` derives again.
 expect 0 run "$scenarios/systems/postgres.json" --out postgres

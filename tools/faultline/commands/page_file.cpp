@@ -163,8 +163,16 @@ void write_conclusion(const std::string& out, const std::vector<std::string>& fo
     const Json scenario = stored_json(folder + "/scenario.json");
     scenarios.push_back(scenario.is_null() ? Json::object() : scenario);
   }
-  const auto settings = summary::differing_settings(scenarios);
-  write_page(out, findings::page_of_comparison(runs, setups, settings, true), runs, settings);
+  std::vector<summary::TypedSettings> typed;
+  try {
+    summary::read_member(member_at(comparison, {"typed_settings"}), "typed_settings", typed);
+  } catch (const summary::Damaged&) {
+    typed.clear();  // The settings then keep the names that the scenarios have.
+  }
+  if (typed.size() != folders.size()) typed.assign(folders.size(), {});
+  const auto shown = summary::shown_settings(scenarios, typed);
+  write_page(out, findings::page_of_comparison(runs, setups, shown, true), runs,
+             summary::differing_settings(scenarios));
 }
 
 }  // namespace faultline

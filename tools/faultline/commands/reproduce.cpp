@@ -97,7 +97,9 @@ Json compare_again(const Original& original, const Repetition& now) {
   const Json& stored = original.results.comparison;
   const Json folders = stored.value("folders", Json());
   const auto named = [&](Json again) {
-    if (stored.contains("names")) again["names"] = stored["names"];
+    for (const char* key : {"names", "typed_settings"}) {
+      if (stored.contains(key)) again[key] = stored[key];
+    }
     return again;
   };
   if (original.results.runs[0].trials.is_null()) {

@@ -176,17 +176,20 @@ class RunCommand {
     if (!options_.repeats()) comparison_ = comparison_of(results_, folder_names(folders_));
     comparison_["names"] = typed_names(options_, comparison_["folders"]);
     std::vector<Json> as_run;
+    std::vector<summary::TypedSettings> typed;
     for (std::size_t i = 0; i < finished; ++i) {
       runs_[i].name = comparison_["names"][i];
       runs_[i].differences = summary::differences_of_run(comparison_, i);
       as_run.push_back(scenarios_[i].as_run);
+      typed.push_back(setups_[i].typed);
     }
-    const auto settings = summary::differing_settings(as_run);
+    comparison_["typed_settings"] = summary::json_of(typed);
+    const auto settings = summary::shown_settings(as_run, typed);
     const auto page =
         findings::page_of_comparison(runs_, setups_, settings, draws_ || options_.verbose);
     const auto write = [&] {
       write_json(Manifest(options_.out).claim("comparison.json"), comparison_);
-      if (draws_) write_page(options_.out, page, runs_, settings);
+      if (draws_) write_page(options_.out, page, runs_, summary::differing_settings(as_run));
     };
     if (keeps_) try_to_write(write, console());
     drawing_.comparisons[options_.out] = folders_;

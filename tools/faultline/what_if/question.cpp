@@ -11,6 +11,7 @@
 #include "sim/core/plain_text.hpp"
 #include "sim/core/same_word.hpp"
 #include "sim/core/sandbox.hpp"
+#include "sim/core/standard_names.hpp"
 #include "sim/experiment/cap/partitions.hpp"
 #include "sim/experiment/refuse.hpp"
 #include "sim/scenario/json/standardized.hpp"
@@ -113,10 +114,15 @@ void Question::parse(const std::vector<std::string>& overrides) {
               is_in_name ? text : "--set " + text, is_in_name};
     if (equals == std::string::npos)
       refuse(one.option, "has no value (for example --set /duration=10s)");
+    one.typed = one.name;
     const Shorthand* const shorthand = find_shorthand(one.name);
     if (link != nullptr && belongs_to(*link, one.name, one.value, !has_several_parts(word_))) {
       if (one.name == "nodes" && !has_several_parts(word_))
         link = &sized_by(*link, one.value, chain_, overrides);
+      if (has_several_parts(word_)) {
+        one.typed = link->service + "." + one.name;
+        one.scope = pointer_to("/services", link->service) + "/";
+      }
       one.name = link->service + "." + counting_key(link->part["service"], one.name);
     } else if (shorthand != nullptr) {
       one.name = shorthand->name;
@@ -522,12 +528,30 @@ void Question::finish(double timer, const std::optional<std::uint64_t>& seed) {
   assumptions_.push_back(fmt::format("a run of {:g} s", duration));
 }
 
+summary::TypedSettings Question::typed_settings() const {
+  summary::TypedSettings all;
+  for (const Given& each : given_) {
+    if (!each.is_in_name) continue;
+    all.push_back({each.typed, each.value});
+    for (const auto& [pointer, option] : options_) {
+      // The option of a real setting goes on after a comma.
+      if (!pointer.starts_with(each.scope) || !(option + ",").starts_with(each.option + ","))
+        continue;
+      std::vector<std::string> steps = steps_of(pointer).value_or(std::vector<std::string>());
+      for (std::string& step : steps) step = std::string(standard_key(step));
+      all.back().sets.push_back(fmt::format("{}", fmt::join(steps, ".")));
+    }
+  }
+  return all;
+}
+
 findings::PageSetup Question::outline(const Scenario& scenario) const {
   std::vector<std::string> phrases = brief_setup_.empty() ? setup_of(scenario, true) : brief_setup_;
   // The last is the length of the run, which a timeline shows.
   for (std::size_t i = setup_phrases_; i + 1 < assumptions_.size(); ++i)
     phrases.push_back(assumptions_[i]);
   findings::PageSetup setup{phrases};
+  setup.typed = typed_settings();
   if (names_file(word_) ? !is_of_chain(document_.root()) : chain_.empty() && !link_of(word_))
     return setup;
   if (!is_store_) setup.gauges = gauges_of(scenario, "metrics");

@@ -107,6 +107,8 @@ class Question {
     Layer layer;
     std::string option;  ///< as the user wrote it
     bool is_in_name = false;
+    std::string typed{};  ///< This is the name as typed; in a chain, its part's name comes first.
+    std::string scope{};  ///< This is the pointer of that part.
   };
 
   Question() = default;
@@ -131,6 +133,7 @@ class Question {
   void set_value(const Given& setting);
   void append(const std::string& list, Json entry);
   void add_incident(const Given& option, const Scenario& calm);
+  summary::TypedSettings typed_settings() const;
   Scenario read() const;
 
   std::string word_;

@@ -136,6 +136,11 @@ const diagramsOf = (diagrams) =>
  */
 export function comparisonPage(runs, comparison, charts, runtime, links, opening = {}) {
   const {findings = [], settings = [], folders = [], diagrams = []} = opening;
+  // The page's table has the names that were typed.
+  const shown = tablesOf(opening.page, 'settings')[0]?.rows?.map(({title, cells = []}) => ({
+    setting: title,
+    values: cells.map(({text}) => text),
+  }));
   const names = runs.map((run) => run.result.scenario);
   const sides = charts.filter(({kind}) => kind === 'side');
   const title = titleOf(names, sides.length > 0);
@@ -157,7 +162,7 @@ export function comparisonPage(runs, comparison, charts, runtime, links, opening
 ${sideBySide(runs, sides.slice(0, 2)) || named.html}
 ${tablesHtml(opening.page, 'outcome', 'answer')}${setupHtml(opening.page)}${large}
 ${sideBySide(runs, sides.slice(2), 'more-sides')}
-${settingsTable(settings, names, folders)}
+${settingsTable(shown ?? settings, names, folders)}
 ${inDetail('All scenarios in one chart', figures(named.others.filter(({kind}) => kind === 'partition')))}${sides.length > 0 ? named.html : ''}
 ${inDetail('Architecture', diagramsOf(diagrams))}
 ${faultsOf(runs)}

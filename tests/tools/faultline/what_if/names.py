@@ -99,5 +99,49 @@ class Settings(ProgramCase):
         self.assertIn("twice", said("sweep mongodb --vary w=1,3 --vary acks=0,1 --out both", 2))
 
 
+class Differences(ProgramCase):
+    def test_typed_settings_come_first_under_their_names(self) -> None:
+        for sides, start in [
+            ("redis:down-after-milliseconds=1000 redis:down-after-milliseconds=5000",
+             "down-after-milliseconds 1000 | 5000, heartbeat "),
+            ("redis redis:down-after-milliseconds=5000", "down-after-milliseconds - | 5000, "),
+            ("app:work=2ms+postgres app:work=6ms+postgres", "app.work 2ms | 6ms."),
+            ("lb:nodes=2+app:nodes=2 lb:nodes=2+app:nodes=4", "app.nodes 2 | 4."),
+            ("leader_follower:partitioner=modulo leader_follower:partitioner=consistent --shards 4",
+             "partitioner modulo | consistent."),
+            ("quorum quorum:R=3", "R 2 | 3."),
+            ("cassandra:ONE cassandra:QUORUM", "read_quorum ONE | QUORUM, "),
+        ]:
+            self.assertIn(f"Settings that differ: {start}", said(f"compare {sides} {LIGHT}"))
+
+    def test_a_stored_comparison_keeps_the_typed_names(self) -> None:
+        said(f"compare quorum:R=2 quorum:R=3 {LIGHT} --out typed --no-report")
+        said("report typed")
+        stored = read_json("typed/findings.json")
+        self.assertIn("Settings that differ: R 2 | 3.", stored["page"]["remarks"])
+        self.assertEqual(stored["settings"],
+                         [{"setting": "services.db.read_quorum", "values": ["2", "3"]}])
+        self.assertRegex(Path("typed/report.html").read_text(), r">R</t[dh]>")
+        said("reproduce typed")
+
+    def test_nested_values_are_neither_cut_nor_json(self) -> None:
+        for name, work, more in ("a", "2ms", []), ("b", "6ms", [{"delay": "1ms"}] * 4):
+            endpoints = {"get": [{"work": work}], "put": [{"work": "1ms"}, *more]}
+            Path(design(db={"model": "application", "endpoints": endpoints})).rename(f"{name}.json")
+        screen = " ".join(said("compare a.json b.json --verbose").split())
+        self.assertIn("endpoints.get.0.work 2ms 6ms", screen)
+        self.assertIn("(work 1ms) (work 1ms, delay 1ms, delay 1ms, delay 1ms, delay 1ms)", screen)
+
+
+class Faults(ProgramCase):
+    def test_a_label_does_not_decide_what_a_fault_is(self) -> None:
+        file = design(db={"model": "raft", "nodes": 1})
+        for label, name in [(None, "The pause of db/0"), ("wave 2", 'The fault "wave 2"'),
+                            ("crash db/0", 'The fault "crash db/0"')]:
+            fault = {"at": "3s", "for": "3s", "pause": "db/0"} | ({"label": label} if label else {})
+            write(file, read_json(file) | {"duration": "10s", "faults": [fault]})
+            self.assertIn(name.lower(), said(f"run {file}").lower())
+
+
 if __name__ == "__main__":
     unittest.main()
