@@ -10,14 +10,15 @@ struct LongestOutage {
   summary::Outage outage;
   std::string workload;
   std::vector<summary::Event> events;
-  FAULTLINE_FINDING("outage", outage, workload, events)
+  std::string when{};  ///< It is the phase in words.
+  FAULTLINE_FINDING("outage", outage, workload, events, when)
 
   Finding text() const {
     return {
         fmt::format("There was an outage{}{}{}{} that lasted {}{}.",
                     outage.kind.empty() ? "" : " of " + wording::operations_of_kind(outage.kind),
                     joined_by("in", wording::listed(outage.places)), joined_by("for", workload),
-                    wording::in_phase(outage.phase), wording::duration(outage.length),
+                    when, wording::duration(outage.length),
                     events.empty() ? ""
                                    : "; at " + instant_text(events.back().at) + ", " +
                                          with_setting(events.back())),
@@ -28,11 +29,12 @@ struct LongestOutage {
 struct LowAvailability {
   std::string workload, phase;
   Measured served;
-  FAULTLINE_FINDING("low_availability", workload, phase, served)
+  std::string when{};  ///< It is the phase in words.
+  FAULTLINE_FINDING("low_availability", workload, phase, served, when)
 
   Finding text() const {
     return {fmt::format("Availability{} was {}{}.", joined_by("for", workload),
-                        wording::percent(served), wording::in_phase(phase)),
+                        wording::percent(served), when),
             Tone::bad, "availability"};
   }
 };
@@ -59,16 +61,15 @@ struct MedianRise {
   std::string workload, phase;
   std::string kind;  ///< of the operations; empty if all took longer
   Measured from, to;
-  FAULTLINE_FINDING("median_rise", workload, phase, kind, from, to)
+  std::string when{};  ///< It is the phase in words.
+  FAULTLINE_FINDING("median_rise", workload, phase, kind, from, to, when)
 
   std::string clause() const {
     return fmt::format("median latency{}{} rose from {} to {}",
                        kind.empty() ? "" : " of " + wording::operations_of_kind(kind),
                        joined_by("for", workload), wording::duration(from), wording::duration(to));
   }
-  Finding text() const {
-    return {wording::sentence(clause() + wording::in_phase(phase)), Tone::plain, "latency"};
-  }
+  Finding text() const { return {wording::sentence(clause() + when), Tone::plain, "latency"}; }
 };
 
 /// A fault left availability alone.
@@ -81,8 +82,9 @@ struct StayedAvailable {
   std::string loaded{};  ///< the service whose load a flush or a change of the workload raised most
   Measured usual_rate{}, peak_rate{};
   std::optional<summary::Busiest> busiest{};
+  std::string when{};  ///< It is the phase in words.
   FAULTLINE_FINDING("stayed_available", workload, phase, served, median, p99_from, p99_to,
-                    waits_for, loaded, usual_rate, peak_rate, busiest)
+                    waits_for, loaded, usual_rate, peak_rate, busiest, when)
 
   Finding text() const {
     Names rises;
@@ -92,8 +94,7 @@ struct StayedAvailable {
                                   median ? "" : " latency" + joined_by("for", workload) + " rose",
                                   wording::duration(p99_from), wording::duration(p99_to)));
     }
-    Finding found{fmt::format("Availability stayed at {}{}{}.", wording::percent(served),
-                              wording::in_phase(phase),
+    Finding found{fmt::format("Availability stayed at {}{}{}.", wording::percent(served), when,
                               rises.empty() ? "" : ", but " + wording::listed(rises)),
                   rises.empty() ? Tone::good : Tone::plain,
                   rises.empty() ? "availability" : "latency"};
@@ -133,8 +134,9 @@ std::pair<const Workload*, std::optional<MedianRise>> median_rise(const Summary&
         if (!(now.availability > 0.9 && usual.ok >= 20 && now.ok >= 20 && factor > largest))
           return false;
         largest = factor;
-        found = {&workload, MedianRise{among_several(run, workload), phase.name, kind,
-                                       usual.latency.p50, now.latency.p50}};
+        found = {&workload,
+                 MedianRise{among_several(run, workload), phase.name, kind, usual.latency.p50,
+                            now.latency.p50, when_text(run, phase.name)}};
         return true;
       };
       if (consider(workload.before(), phase, "")) continue;
@@ -179,11 +181,14 @@ std::optional<Finding> unharmed(const Summary& run, const Episodes& episodes,
     const bool is_disturbed =
         is_shift ? is_during_or_after_fault(phase->name) : is_during_fault(phase->name);
     if (!(rise ? phase->name == rise->phase : is_disturbed)) continue;
+    const auto own = std::ranges::find(run.phases, phase->name, &Summary::Phase::name);
+    const Names faults = own == run.phases.end() ? Names() : own->faults;
     const auto is_idle = [&](const Summary::IdleFault& each) {
-      return phase->name == during_prefix + each.label;
+      return faults == Names{each.label};
     };
     if (std::ranges::any_of(run.idle_faults, is_idle)) continue;
     StayedAvailable facts{among_several(run, workload), phase->name, phase->served(), rise};
+    facts.when = when_text(run, phase->name);
     if (phase->latency.p99 > 1.5 * workload.before().latency.p99 &&
         rose_for_a_kind(workload, *phase, &Requests::Latency::p99)) {
       facts.p99_from = workload.before().latency.p99;
@@ -194,7 +199,7 @@ std::optional<Finding> unharmed(const Summary& run, const Episodes& episodes,
         (!is_shift && !rise && !facts.p99_to.known() && run.faults[0].kind == "link"))
       facts.waits_for = run.services[workload.target].waits_for;
     Finding found = finding(facts, workload.name);
-    const std::string fault = label_in_phase(phase->name);
+    const std::string fault = faults.empty() ? run.faults.back().label : faults[0];
     if (std::ranges::none_of(episodes,
                              [&](const Episode* each) { return each->trigger.fault == fault; }))
       found.caveats = fault_assumptions(run, fault, false);
@@ -234,6 +239,7 @@ std::optional<Finding> finding_of_availability(const Summary& run, const Episode
     for (const Episode* each : run.episodes_in(facts.outage.phase)) {
       if (each->of == out.name && each->is(SymptomKind::latency)) facts.events = each->events;
     }
+    facts.when = when_text(run, facts.outage.phase);
     std::erase_if(facts.events, [](const summary::Event& each) { return !each.at.known(); });
     return finding(facts, out.name);
   }
@@ -241,17 +247,18 @@ std::optional<Finding> finding_of_availability(const Summary& run, const Episode
   const Requests& phase = worst.worst_phase();
   const bool at_start = !episodes.empty() && (phase.name == "all" || phase.name == "before");
   if (phase.served() > 0.999 || at_start) return unharmed(run, episodes, worst);
-  return finding(LowAvailability{among_several(run, worst), phase.name, phase.served()},
+  return finding(LowAvailability{among_several(run, worst), phase.name, phase.served(),
+                                 when_text(run, phase.name)},
                  worst.name);
 }
 
 Finding finding_of_slowness(const Summary& run, const summary::RunHarm& harm) {
   summary::MetricRef usual = harm.quantity;
   usual.phase = "before";
-  Finding found =
-      finding(MedianRise{among_several(run, run.workloads[usual.of]), harm.quantity.phase,
-                         usual.kind, usual.value_in(run), harm.value},
-              usual.of);
+  Finding found = finding(
+      MedianRise{among_several(run, run.workloads[usual.of]), harm.quantity.phase, usual.kind,
+                 usual.value_in(run), harm.value, when_text(run, harm.quantity.phase)},
+      usual.of);
   if (const std::string cause = harm_cause_text(harm, run); !cause.empty())
     found.cause = wording::sentence(cause);
   return found;

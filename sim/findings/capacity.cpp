@@ -5,6 +5,7 @@
 #include "sim/experiment/trials/resamples.hpp"
 #include "sim/findings/explain.hpp"
 #include "sim/findings/topics.hpp"
+#include "sim/scenario/fault/phase_names.hpp"
 #include "sim/scenario/scaling/scale_down.hpp"
 
 namespace faultline::findings {
@@ -51,7 +52,7 @@ std::size_t add_bottlenecks(const capacity::SearchAnswer& answer, Findings& all)
   const std::vector<Limit>& ranked = answer.bottlenecks;
   const std::optional<Limit>& limit = answer.limit;
   const std::string when =
-      answer.phase == "before" || !answer.capacity ? "" : wording::in_phase(answer.phase);
+      answer.capacity && is_during_or_after_fault(answer.phase) ? " " + answer.phase : "";
   // A limit without a utilisation, such as a lock, is not among the ranked.
   const bool is_ranked = !limit || (!ranked.empty() && ranked[0].is_same(*limit));
   const bool is_named = !is_ranked || (limit && !limit->settings.empty());

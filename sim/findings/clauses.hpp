@@ -22,6 +22,8 @@ std::string failure_text(const Delay& delay);
 /// "All came from the cache redis"
 std::string stale_source_text(const summary::StaleSource& stale);
 std::string instant_text(double at);
+/// Returns " during the crash of db/0" or " before the first fault", and nothing for the whole run.
+std::string when_text(const Summary& run, const std::string& phase);
 /// "the change of api (threads=50)"
 std::string change_text(const summary::Fault& change);
 /// Its faults, or "a surge to 500 requests/s (usually 100)". `harm`: how long the episode lasted.

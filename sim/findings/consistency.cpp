@@ -105,20 +105,20 @@ struct StaleReads {
   Verdicts verdicts;
   std::optional<Episode> episode{};  ///< if that tells the time better than the phase does
   bool has_cache = false;            ///< Then the store may not be to blame.
+  std::string when{};                ///< It is the phase in words.
   FAULTLINE_FINDING("stale_reads", workload, phase, share, share_before, max_age, source, verdicts,
-                    episode)
+                    episode, when)
 
   Finding text() const {
     const bool is_usual = phase != "all" && phase != "before" && share < 1.1 * share_before;
-    std::string stale = fmt::format(
-        "{} of reads were stale{}{}", wording::percent(is_usual ? share_before : share),
-        joined_by("for", workload), is_usual ? " even without faults" : wording::in_phase(phase));
+    std::string stale =
+        fmt::format("{} of reads were stale{}{}", wording::percent(is_usual ? share_before : share),
+                    joined_by("for", workload), is_usual ? " even without faults" : when);
     if (phase != "all" && !is_usual && share_before < share)
       stale += fmt::format(" ({} before)", wording::percent(share_before));
     // A read right after a write misses it by no time at all.
     if (max_age >= 1e-5)
-      stale += (is_usual ? ", and" + wording::in_phase(phase) : ",") + " by up to " +
-               wording::duration(max_age);
+      stale += (is_usual ? ", and" + when : ",") + " by up to " + wording::duration(max_age);
     if (!source)
       return {wording::sentence(joined_clauses(
                   {stale, has_cache ? "" : verdicts.guarantee(), verdicts.others()})),
@@ -140,13 +140,14 @@ struct OwnWrites {
   Measured missed;
   std::optional<summary::StaleSource> source{};
   std::string risk{};  ///< why the settings allow a miss
-  FAULTLINE_FINDING("own_writes", workload, phase, missed, source, risk)
+  std::string when{};  ///< It is the phase in words.
+  FAULTLINE_FINDING("own_writes", workload, phase, missed, source, risk, when)
 
   Finding text() const {
     const std::string users = "users" + joined_by("of", workload);
     if (missed > 0) {
       return {.harm = fmt::format("{} of {} did not see their own write{}.",
-                                  wording::percent(missed), users, wording::in_phase(phase)),
+                                  wording::percent(missed), users, when),
               .tone = Tone::bad,
               .chart = "staleness",
               .cause = source ? wording::sentence(stale_cause_text(*source)) : ""};
@@ -249,6 +250,7 @@ std::optional<Finding> finding_of_own_writes(const Summary& run, const Episodes&
   const Requests& worst = *ranking(workload.phases, missed).front();
   const Requests& phase = missed(worst) > 1.25 * missed(workload.all()) ? worst : workload.all();
   OwnWrites facts{among_several(run, workload), phase.name, missed(phase)};
+  facts.when = when_text(run, phase.name);
   if (run.diagnosis.stale.contains(workload.name))
     facts.source = run.diagnosis.stale(workload.name);
   if (const auto own = std::ranges::find(stale, workload.name, &Episode::of); own != stale.end())
@@ -286,6 +288,7 @@ std::optional<Finding> finding_of_consistency(const Summary& run, const Episodes
                    phase.staleness.time_max,
                    best != nullptr ? best->stale : std::nullopt,
                    verdicts};
+  facts.when = when_text(run, phase.name);
   facts.has_cache = std::ranges::any_of(
       run.services, [](const Service& each) { return each.all().numbers("hit_ratio").known(); });
   if (!facts.source && run.diagnosis.stale.contains(workload.name))

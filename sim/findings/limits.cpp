@@ -55,14 +55,16 @@ struct BusiestResource {
   std::string phase;  ///< or "peak"
   bool overloaded_at_full_size;
   Names no_cpu;
-  FAULTLINE_FINDING("busiest_resource", resource, phase, overloaded_at_full_size, no_cpu)
+  std::string phase_text;
+  FAULTLINE_FINDING("busiest_resource", resource, phase, overloaded_at_full_size, no_cpu,
+                    phase_text)
 
   Finding text() const {
     const bool at_peak = phase == "peak";
     const bool link = resource.resource == "link";
     const std::string when =
         at_peak ? fmt::format(" from {:.5g} s to {:.5g} s", resource.from, resource.to)
-                : wording::in_phase(phase);
+                : phase_text;
     const std::string load = wording::rounded(resource.load) + " requests/s";
     const std::string subject = (link ? "the link " : "") + resource.of;
     const std::string use = resource_in_use(resource);
@@ -203,7 +205,7 @@ std::optional<Finding> finding_of_bottleneck(const Summary& run, const Episodes&
   const std::string time = at_peak ? "peak" : phase;
   const Busiest& first = run.bottlenecks(time)[0];
   const BusiestResource found{first, time, run.extrapolation.overloaded.contains(time),
-                              run.services_without_cpu()};
+                              run.services_without_cpu(), when_text(run, time)};
   if (found.overloaded_at_full_size || first.saturated) return finding(found);
   // A resharding has two capacities, which its own finding gives. A system that already fails has
   // another limit, and no room to project.

@@ -107,8 +107,7 @@ void add_legends(Page& page, const Summary& run) {
   if (!page.bars) page.remarks.emplace_back("The timeline shows the first trial.");
 }
 
-std::string settings_text(const std::vector<summary::DifferingSetting>& settings,
-                          const Summary& /*first*/) {
+std::string settings_text(const std::vector<summary::DifferingSetting>& settings) {
   Names all;
   for (const auto& each : settings)
     all.push_back(fmt::format("{} {}", each.name, fmt::join(each.values, " | ")));
@@ -201,7 +200,7 @@ Page page_of_comparison(const ComparedRuns& runs, const std::vector<PageSetup>& 
            each.setting.find(".endpoints.") != std::string::npos;
   });
   const bool has_room = runs.size() == 2 || conditions.empty();
-  if (const std::string text = settings_text(settings, runs[0].summary);
+  if (const std::string text = settings_text(settings);
       models_differ || text.size() > three_lines) {
     for (std::size_t i = 0; has_room && i < runs.size(); ++i) {
       Names own = setups[i].phrases;

@@ -76,13 +76,13 @@ struct RatioFell {
   ServiceRatio before;
   Measured value;
   Guesses guesses;
-  FAULTLINE_FINDING("ratio_fell", metric, phase, before, value, guesses)
+  std::string when{};  ///< It is the phase in words.
+  FAULTLINE_FINDING("ratio_fell", metric, phase, before, value, guesses, when)
 
   Finding text() const {
     return {fmt::format("The {} of {} fell from {} to an average of {}{}{}.{}",
                         wording::in_words(metric), before.service, wording::percent(before.value),
-                        wording::percent(value), wording::in_phase(phase), before.clause(),
-                        guess_caveat(guesses)),
+                        wording::percent(value), when, before.clause(), guess_caveat(guesses)),
             Tone::bad, "metrics", before.service};
   }
 };
@@ -127,7 +127,7 @@ std::optional<Finding> ratio_finding(const Summary& run, const std::string& metr
         phases.back()->numbers(metric) < before.value - 0.05 &&
         !may_have_drifted(run, *each, phases.back()->name))
       return finding(RatioFell{metric, phases.back()->name, before, phases.back()->numbers(metric),
-                               guesses(*each)});
+                               guesses(*each), when_text(run, phases.back()->name)});
   }
   RatioFinding facts{metric, ratio(*all[0], "all"), guesses(*all[0])};
   if (all.size() > 1) facts.lowest = ratio(*all.back(), "all");

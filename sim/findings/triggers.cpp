@@ -63,6 +63,25 @@ std::string instant_text(double at) {
   return wording::rounded(std::round(at * 100) / 100, at < 1000 ? 3 : 5) + " s";
 }
 
+std::string when_text(const Summary& run, const std::string& phase) {
+  if (phase == "before") return " before the first fault";
+  const auto found = std::ranges::find(run.phases, phase, &Summary::Phase::name);
+  if (found == run.phases.end() || run.faults.empty()) return "";
+  const bool is_during = !found->faults.empty();
+  Names names;
+  for (summary::Fault each : run.faults) {
+    const bool is_meant = is_during ? std::ranges::count(found->faults, each.label) > 0
+                                    : std::abs(each.to.value_or(each.from) - found->from) < 0.01;
+    each.fault = each.label;
+    const std::string name = wording::is_change(each.kind)
+                                 ? fmt::format("the {} at {}", each.kind, instant_text(each.from))
+                                 : fault_text(each);
+    if (is_meant && std::ranges::count(names, name) == 0) names.push_back(name);
+  }
+  if (names.empty()) return fmt::format(" in the phase \"{}\"", phase);
+  return (is_during ? " during " : " after ") + wording::listed(names);
+}
+
 std::string change_text(const summary::Fault& change) {
   const std::string target = change.what.substr(0, change.what.find(": "));
   if (!change.fault.starts_with(change.kind + " " + target)) {

@@ -33,12 +33,8 @@ std::string sentence(std::string text);
 
 /// "reads" of "get", "writes" of "put"; otherwise as "scan operations".
 std::string operations_of_kind(const std::string& kind);
-/// "the network partition", "the crash of db/0", or of a custom label `the fault "x"`.
-std::string fault_name(std::string label);
 /// Whether an entry of a result's faults, of this kind, comes from "changes".
 inline bool is_change(const std::string& kind) {
   return kind == "change" || kind == "deploy" || kind == "rollback";
 }
-/// " during the crash of db/0", " before the first fault"; empty for the whole run.
-std::string in_phase(const std::string& phase);
 }  // namespace faultline::wording

@@ -337,7 +337,7 @@ Intervention without_fault(const std::string& label, const Scenario& scenario) {
     if (member_at(fault, {"label"}) != label) others.push_back(fault);
   }
   if (others.size() == member_at(scenario.as_run, {"faults"}).size()) others.clear();
-  return {.subject = others.empty() ? "no fault" : "without " + wording::fault_name(label),
+  return {.subject = others.empty() ? "no fault" : "without \"" + label + "\"",
           .assignments = {Assignment{"/faults", others}},
           .one_fault = !others.empty()};
 }

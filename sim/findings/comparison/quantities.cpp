@@ -142,7 +142,7 @@ std::string scope_text(const Summary& run, const std::string& workload, const st
   if (phase != "all" && is_spike(run, workload))
     return whose + (phase == run.phases[1].name ? " in the spike" : " after the spike");
   if (run.faults.size() != 1 || !is_during_or_after_fault(phase))
-    return whose + wording::in_phase(phase);
+    return whose + when_text(run, phase);
   const std::string& kind = run.faults[0].kind;
   return whose + (is_during_fault(phase) ? " during the " : " after the ") +
          (kind == "partition" || wording::is_change(kind) ? kind : "fault");

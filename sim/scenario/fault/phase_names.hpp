@@ -15,9 +15,4 @@ inline bool is_during_or_after_fault(std::string_view phase) {
   return is_during_fault(phase) || is_after_fault(phase);
 }
 
-/// "crash db/0" of "during crash db/0". Precondition: is_during_or_after_fault(phase).
-inline std::string label_in_phase(const std::string& phase) {
-  return phase.substr(phase.find(' ') + 1);
-}
-
 }  // namespace faultline

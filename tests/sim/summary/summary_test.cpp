@@ -84,8 +84,6 @@ TEST_CASE("wording: numbers and lists") {
   CHECK(wording::counted(1234567, "write") == "1,234,567 writes");
   CHECK(wording::duration(0.9999) == "1.00 s");
   CHECK(wording::listed({"a", "b", "c", "d", "e", "f"}) == "a, b, c and 3 more");
-  CHECK(wording::fault_name("crash db/0 2 3") == "the crash of db/0");
-  CHECK(wording::fault_name("crash of the year") == "the fault \"crash of the year\"");
 }
 
 }  // namespace
