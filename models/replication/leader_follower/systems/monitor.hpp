@@ -191,7 +191,8 @@ class FailoverMonitor : public FailoverProtocol {
     return static_cast<std::size_t>(std::ranges::count_if(group.voters(), [&](EndpointId each) {
       const Endpoint& server = world.endpoint(each);
       const bool outlives_it = server.refuses_connections() && group.member(each).has_data;
-      return (server.up() || outlives_it) && world.connected(self(), each);
+      const bool answers = (server.up() && !server.paused()) || outlives_it;
+      return answers && world.connected(self(), each);
     }));
   }
 
