@@ -75,12 +75,14 @@ inline constexpr EventKind rebalance_pause = [] {
   kind.counts_while_settling = true;
   return kind;
 }();
+inline constexpr EventKind idle_consumers = gauge_metric("idle_consumers", {.headline = true});
 inline constexpr EventKind committed_transactions = counter_metric("committed_transactions");
 inline constexpr EventKind aborted_transactions = messaging::anomaly_metric("aborted_transactions");
 
 inline Figures consumer_metrics() {
   return Figures({&rebalances, &rebalance_pause, &committed_transactions, &aborted_transactions,
-                  &partitions_revoked, &consumer_evicted, &session_expired, &partition_blocked});
+                  &partitions_revoked, &consumer_evicted, &session_expired, &partition_blocked,
+                  &idle_consumers});
 }
 
 }  // namespace faultline::commit_log

@@ -42,6 +42,14 @@ std::string cause_of_stall(const LogMonitor::Stall& stall, const ConsumerSetting
                             seconds(settings.session_timeout));
 }
 
+/// Counts the members that the last completed rebalance has left without a partition.
+std::uint64_t count_idle_consumers(const Group& group) {
+  if (group.rebalancing_since) return 0;
+  return static_cast<std::uint64_t>(std::ranges::count_if(group.members, [](const auto& each) {
+    return !each.second.waits && each.second.assignment.empty();
+  }));
+}
+
 }  // namespace
 
 LogMonitor::LogMonitor(const Service& service, const Parameters& parameters)
@@ -299,6 +307,12 @@ Monitor::Gauges LogMonitor::gauges() const {
           {&log_size, bytes}};
 }
 
+Monitor::Gauges LogMonitor::gauges_of(const messaging::GroupMonitor& group) const {
+  const auto found = replicated().groups.find(group.id());
+  if (found == replicated().groups.end()) return {};
+  return {{&idle_consumers, count_idle_consumers(found->second)}};
+}
+
 void LogMonitor::measure(PartitionId partition, ServicePart& part) const {
   part.metrics.clear();
   const auto add = [&](std::string_view name, std::uint64_t value) {
@@ -470,13 +484,11 @@ void LogMonitor::report_hot_partition(MonitorReport& report, messaging::TopicId 
 
 void LogMonitor::report_idle_consumers(MonitorReport& report) const {
   for (const auto& [id, group] : replicated().groups) {
-    const auto idle = std::ranges::count_if(group.members, [](const auto& each) {
-      return !each.second.waits && each.second.assignment.empty();
-    });
-    if (idle == 0 || group.rebalancing_since) continue;
+    const std::uint64_t idle = count_idle_consumers(group);
+    if (idle == 0) continue;
     report.findings.push_back({fmt::format(
         "{} has {} consumers for {} partition{}, and {} of them got none: a partition has one "
-        "consumer in a group.",
+        "consumer in a group (partitions).",
         groups()[id]->service().name(), group.members.size(), partitions(*groups()[id]).size(),
         partitions(*groups()[id]).size() == 1 ? "" : "s", idle)});
   }

@@ -71,6 +71,7 @@ class LogMonitor final : public messaging::BrokerMonitor, public SampledParts {
   std::vector<messaging::PartitionLag> lag(const messaging::GroupMonitor& group,
                                            std::size_t max_count) const override;
   messaging::PartitionLag total_lag(const messaging::GroupMonitor& group) const override;
+  Gauges gauges_of(const messaging::GroupMonitor& group) const override;
 
   std::string_view dead_letter_caveat() const override;
 

@@ -85,6 +85,8 @@ class BrokerMonitor : public Monitor {
   virtual std::vector<PartitionLag> lag(const GroupMonitor& group, std::size_t max_count) const = 0;
   /// The records and the oldest of them in all its partitions.
   virtual PartitionLag total_lag(const GroupMonitor& group) const = 0;
+  /// The gauges of the group that only this kind of broker has.
+  virtual Gauges gauges_of(const GroupMonitor& /*group*/) const { return {}; }
 
   /// How the real system's dead letters may differ, as a sentence; or nothing.
   virtual std::string_view dead_letter_caveat() const { return {}; }

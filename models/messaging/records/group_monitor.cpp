@@ -190,8 +190,10 @@ Monitor::Gauges GroupMonitor::gauges() const {
     emit(bytes_processed, std::exchange(unreported_bytes_, 0));
   }
   const LagHistory::Sample total = total_lag();
-  return {{&consumer_lag, total.records},
-          {&consumer_lag_time, static_cast<std::uint64_t>(total.age.count())}};
+  Gauges all = broker_->gauges_of(*this);
+  all.emplace_back(&consumer_lag, total.records);
+  all.emplace_back(&consumer_lag_time, static_cast<std::uint64_t>(total.age.count()));
+  return all;
 }
 
 std::vector<ServicePart> GroupMonitor::parts() const { return partitions(SIZE_MAX); }
