@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "models/replication/causal/causal.hpp"
+#include "sim/components/replication/overruled_writes.hpp"
 
 namespace faultline::causal {
 namespace {
@@ -32,8 +33,9 @@ void Causal::enter(const Update& update) {
     const Update& winner = newer ? update : *known;
     const Update& loser = newer ? *known : update;
     const bool concurrent = winner.replaces < loser.version && winner.version != loser.version;
-    if (concurrent && loser.version.node() == context_.number() && loser.value != nil) {
-      emit(EventKind::conflict, loser.key);
+    if (concurrent && loser.value != nil) {
+      if (loser.version.node() == context_.number()) emit(EventKind::conflict, loser.key);
+      OverruledWrites::of(context_.endpoint().world()).add(loser.value);
     }
   }
   if (known == nullptr || later(update.version, known->version)) {

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "models/replication/leader_follower/leader_follower.hpp"
+#include "sim/components/replication/overruled_writes.hpp"
 
 namespace faultline::leader_follower {
 
@@ -197,6 +198,7 @@ void LeaderFollower::merge(Index common, const std::vector<Orphan>& orphans) {
     const Value loser = theirs_wins ? mine.value : orphan.stored.value;
     if (concurrent && settled_.size() < most_settled && settled_.insert(loser).second) {
       emit(EventKind::conflict, orphan.key);
+      OverruledWrites::of(context_.endpoint().world()).add(loser);
     }
     if (!theirs_wins) continue;
     Entry entry;

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "models/replication/limits.hpp"
+#include "sim/components/replication/overruled_writes.hpp"
 
 namespace faultline::multi_leader {
 namespace {
@@ -230,6 +231,8 @@ Merged MultiLeader::enter(Key key, const Record& record) {
   const bool siblings = merged.siblings() != nullptr;
   const bool mine = siblings || outcome.lost_writer == context_.number();
   if (outcome.conflict && mine) emit(EventKind::conflict, key);
+  if (outcome.conflict && !siblings)
+    OverruledWrites::of(context_.endpoint().world()).add(outcome.lost);
   if (outcome.changed) durable_.table.put(key, std::move(merged));
   return outcome;
 }

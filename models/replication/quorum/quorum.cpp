@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "models/replication/limits.hpp"
+#include "sim/components/replication/overruled_writes.hpp"
 #include "sim/model/background_sleep.hpp"
 #include "sim/model/resource.hpp"
 
@@ -539,6 +540,10 @@ bool Quorum::apply(Key key, const Record& record, Why why) {
   Record merged = held != nullptr ? *held : Record();
   const std::uint64_t digest_before = trees_.empty() ? 0 : merged.digest();
   const Merged outcome = merged.merge(record);
+  if (outcome.conflict && held != nullptr && merged.siblings() == nullptr) {
+    OverruledWrites::of(context_.endpoint().world())
+        .add((outcome.changed ? *held : record).value());
+  }
   if (!outcome.changed) {
     if (merged.value() != record.value()) context_.received(key, record.value());
     return false;

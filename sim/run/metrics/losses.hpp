@@ -37,6 +37,8 @@ struct Losses {
   std::uint64_t applied_unacknowledged = 0;
   /// Reads of a write that was never acknowledged, and was rolled back.
   std::vector<OperationId> dirty_reads;
+  /// The share of the stored writes that last writer wins discarded for a concurrent write.
+  double overruled = 0;
   bool is_untracked = false;  ///< no node has said what it holds
 
   /// Null unless the write of that value is lost.

@@ -5,6 +5,7 @@
 #include <stdexcept>
 #include <utility>
 
+#include "sim/components/replication/overruled_writes.hpp"
 #include "sim/components/replication/store_interfaces.hpp"
 #include "sim/core/cold_sort.hpp"
 #include "sim/core/to_size.hpp"
@@ -504,6 +505,13 @@ void Recorder::count_losses(std::size_t service, std::span<const std::uint16_t> 
       end.logs.emplace_back(of.endpoint(node).id(), log->unapplied_writes());
   }
   Losses& losses = losses_[service] = find_losses(*ledger, end);
+  if (ledger->has_conflicts()) {
+    const OverruledWrites& overruled = OverruledWrites::of(of.world());
+    double count = 0;
+    for (const WriteLedger::Origin& each : ledger->origins())
+      count += overruled.contains(Value{each.write} + 1) ? 1 : 0;
+    if (count > 0) losses.overruled = count / static_cast<double>(ledger->origins().size());
+  }
   const std::size_t listed = events_.size();
   for (LostWrite& lost : losses.writes) {
     if (lost.at == never) {  // no node had it: the next fault has caught it on its way

@@ -148,8 +148,20 @@ class ServiceAnalyst {
       json.update(monitor_json(*service.monitor(), run_.recorder().reports()[index],
                                run_.recorder().series()));
     }
+    add_overruled_writes(scenario_.services[index], losses.overruled, json);
     add_caveats(static_cast<OwnerId>(index), json);
     return json;
+  }
+
+  static void add_overruled_writes(const ServiceSettings& service, double share, Json& json) {
+    constexpr double min_share = 0.005;
+    if (share < min_share) return;
+    const std::string text = fmt::format(
+        "{} of the writes to {} conflicted with a concurrent write to the same key, and last "
+        "writer wins kept the other one.",
+        wording::percent(share), service.written_name());
+    json.emplace("guarantees", Json::object());
+    json["findings"].push_back({{"text", text}, {"tone", "plain"}, {"metric", ""}});
   }
 
   /// Services that share a caveat are named in one sentence, which the first of them carries.
