@@ -80,6 +80,7 @@ void Followers::hear(Follower& sender, Time sent) {
     sender.missed = sender.next - 1;
   }
   sender.contact = std::max(sender.contact, sent);
+  sender.round_trip = now() - sent;
   if (!confirmations_.empty()) confirmations_.reached(majority_contact());
 }
 

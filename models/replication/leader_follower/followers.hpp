@@ -32,6 +32,7 @@ struct Follower {
   Index advanced = 0;                ///< how far it was when it last missed some,
   Time patient_until = Time::min();  ///< and until when that is no reason to send them again
   Time contact = Time::min();        ///< when we sent the latest message that it has answered
+  Duration round_trip{0};            ///< of its latest answer; only the diagnosis reads it
 };
 
 class Followers : Part {

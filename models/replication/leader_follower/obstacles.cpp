@@ -23,6 +23,12 @@ constexpr ObstacleKind awaits_fallback{
     "{need} (acks) until it falls back to asynchronous replication"};
 constexpr ObstacleKind stopped_replica{
     "silent_replica", "commits waited for the replica {node}, which had stopped replicating"};
+constexpr ObstacleKind slow_follower{
+    "slow_replica", "commits waited for slow acknowledgements from the follower {node}"};
+constexpr ObstacleKind slow_follower_under_locks{
+    "slow_replica",
+    "commits held their row locks while they waited for slow acknowledgements from the follower "
+    "{node}"};
 constexpr ObstacleKind deposed{
     "finding_leader",
     "{clients} still wrote to the deposed leader {node}, which no replica followed"};
@@ -40,6 +46,16 @@ constexpr ObstacleKind linearizable_at_follower{
     "rejected_read", "secondaries of {service} reject reads with read concern linearizable"};
 constexpr ObstacleKind behind_session{
     "replica_behind", "reads waited for the replica {node} to catch up with their session"};
+
+/// Whether the follower's latest answer took far longer than its distance and its disk explain.
+bool answers_slowly(const World& world, EndpointId leader, const Follower& follower) {
+  constexpr Duration noise = std::chrono::milliseconds(20);
+  if (follower.round_trip <= noise) return false;
+  const Endpoint& other = world.endpoint(follower.node);
+  const Duration usual = 2 * world.distance(world.endpoint(leader).host(), other.host()) +
+                         other.machine().usual_sync();
+  return follower.round_trip > 2 * usual + noise;
+}
 
 }  // namespace
 
@@ -152,6 +168,9 @@ Obstacle LeaderFollower::missing_acks(const Inquiry& inquiry, std::size_t acks) 
         slow.kind = &slow_acknowledgement;
     } else if (each.in_snapshot || other.recovery_.catching_up()) {
       slow = {.kind = &obstacles::replica_behind, .node = each.node};
+    } else if (answers_slowly(inquiry.world, self(), each)) {
+      const auto& kind = parameters_.row_locks == true ? slow_follower_under_locks : slow_follower;
+      if (!slow) slow = {&kind, "acks", acks > 1 ? "1" : "0", each.node};
     } else {
       ++prompt;
     }

@@ -4,7 +4,9 @@
 #include <map>
 #include <tuple>
 #include <utility>
+#include <variant>
 
+#include "sim/components/transport/tcp_layer.hpp"
 #include "sim/core/cold_sort.hpp"
 #include "sim/run/diagnosis/reigns.hpp"
 #include "sim/run/diagnosis/triggers.hpp"
@@ -19,11 +21,40 @@ constexpr ObstacleKind hung_pool{
 constexpr ObstacleKind backlog{"backlog",
                                "{service} still had the requests that piled up during the fault"};
 constexpr ObstacleKind call_timeout{"timeout", "the calls of {service} to {callee} timed out"};
+constexpr ObstacleKind retransmission{"retransmission",
+                                      "requests waited for TCP to retransmit lost packets"};
+
+/// Whether the episode's faults do nothing but drop packets, which TCP has sent again.
+bool is_packet_loss(const Run& run, const Episode& episode) {
+  const TcpLayer* const tcp = TcpLayer::of(run.world());
+  const auto only_drops = [&](const FaultSpan& each) {
+    const auto* link = std::get_if<LinkFault>(&run.scenario().faults[each.fault].fault);
+    return link != nullptr && link->loss > 0 && link->extra_latency == Duration::zero() &&
+           link->latency_factor <= 1 && link->bandwidth_factor >= 1;
+  };
+  return tcp != nullptr && tcp->statistics().on_lossy_paths > 0 &&
+         !tcp->statistics().lost_datagrams && episode.trigger.fault &&
+         std::ranges::all_of(episode.trigger.faults, only_drops);
+}
+
+/// A replica may be late only because its packets are lost, and a slow replica explains nothing
+/// if the time went elsewhere.
+bool is_side_effect(const Run& run, const Episode& episode, const Obstacle& obstacle) {
+  const bool is_slow = obstacle.kind->name == "slow_replica";
+  if (!is_slow && obstacle.kind->name != obstacles::replica_behind.name) return false;
+  if (is_packet_loss(run, episode)) return true;
+  if (!is_slow) return false;
+  if (!episode.delay) return true;
+  const Charge& charge = episode.delay->charge;
+  return charge.kind != Charge::Kind::coordination &&
+         !(charge.is_of_resource() && charge.resource.kind->name == resources::locks.name);
+}
 
 /// A request that was in flight when its node failed went to no dead node, and a planned stop has
 /// its own explanation.
 bool counts(const Run& run, const Episode& episode, const BlockedAttempt& attempt) {
   const std::optional<FaultSpan>& fault = episode.trigger.fault;
+  if (is_side_effect(run, episode, attempt.obstacle)) return false;
   if (attempt.is_usual) return !fault;  // it was no different before the fault
   return !attempt.is_misdirected ||
          (attempt.silent != no_endpoint && fault && change_of(run, *fault) == nullptr);
@@ -72,7 +103,9 @@ class PoolHolders {
       if (own.empty() || attempt.to > own.back()->to) own.push_back(&attempt);
     };
     for (const BlockedAttempt& each : run.blocked_attempts()) {
-      if (each.to == each.from || (each.is_misdirected && !counts(run, episode, each))) continue;
+      if (each.to == each.from || (each.is_misdirected && !counts(run, episode, each)) ||
+          is_side_effect(run, episode, each.obstacle))
+        continue;
       add(run.recorder().service_of(each.is_misdirected ? each.silent : each.peer), each);
       if (each.parent != RequestSpan::root) add(run.request_spans()[each.parent].service, each);
     }
@@ -86,14 +119,9 @@ class PoolHolders {
 
   /// One that held the pool at which a request failed or waited longest.
   std::optional<BlockedAttempt> ahead_of(const ChargeLedger::Failure& failure, Time at) {
-    if (!failure.verdict && failure.charges.empty()) return {};
-    const auto time_of = [](const auto& each) { return each.second; };
-    const Charge charge = failure.verdict
-                              ? *failure.verdict
-                              : std::ranges::max_element(failure.charges, {}, time_of)->first;
-    const ResourceKey& pool = charge.resource;
-    if (!charge.is_of_resource() || pool.kind->type != resources::pool) return {};
-    const OwnerId service = pool.to != no_owner ? pool.to : pool.of;
+    const std::optional<ResourceKey> pool = failure.pool();
+    if (!pool) return {};
+    const OwnerId service = pool->to != no_owner ? pool->to : pool->of;
     const Attempts& all = by_service_[service];
     const auto next = std::ranges::upper_bound(all, at, {}, &BlockedAttempt::from);
     if (next == all.begin() || at > std::max(next[-1]->to, held_[service])) return {};
@@ -275,21 +303,33 @@ std::vector<Blockage> group_by_obstacle(const Run& run, std::span<const BlockedA
 std::vector<BlockedAttempt> find_blockages(const Run& run, const ChargeLedger& ledger,
                                            const LatencyBaseline& baseline, Episode& episode) {
   const Symptom& symptom = episode.symptom;
-  if (run.blocked_attempts().empty() && symptom.kind != Symptom::Kind::errors) return {};
+  const bool awaits_tcp = symptom.kind == Symptom::Kind::latency && !episode.limit &&
+                          !(episode.delay && episode.delay->charge.is_of_resource()) &&
+                          is_packet_loss(run, episode);
+  if (run.blocked_attempts().empty() && symptom.kind != Symptom::Kind::errors && !awaits_tcp)
+    return {};
   std::vector<TimeWindow> windows = episode.windows;
   windows.back().to = std::max(episode.to(), episode.from() + symptom.outage);
   std::vector<BlockedAttempt> blocked = blocked_requests(run, ledger, baseline, episode, windows);
-  if (repeat_delay(run, episode, blocked)) return {};
+  if (!awaits_tcp && repeat_delay(run, episode, blocked)) return {};
   double total = 0;
   for (const BlockedAttempt& each : blocked) total += each.weight;
   const double affected = std::max(total, static_cast<double>(symptom.affected));
+  if (awaits_tcp && affected > total) {  // No node knows of a lost packet, so none reports it.
+    const Service& target =
+        *run.services()[target_of(run.scenario(), episode.of - run.services().size())];
+    blocked.push_back({.obstacle = {&retransmission},
+                       .peer = target.endpoint(0).id(),
+                       .weight = static_cast<std::uint32_t>(affected - total),
+                       .from = episode.from()});
+  }
   std::vector<Blockage>& all = episode.blockages;
   for (Blockage& each : group_by_obstacle(run, blocked)) {
     each.share = static_cast<double>(each.requests) / affected;
     if (each.share >= 0.02) all.push_back(std::move(each));
   }
   const bool explains_it = total >= 0.8 * affected;
-  if (explains_it && may_queue_behind_blocked(episode)) std::swap(episode.filled, episode.limit);
+  if (explains_it && may_queue_behind_blocked(episode)) episode.limit.reset();
   const TimeWindow whole =
       symptom.outages == 1 ? TimeWindow{symptom.outage_from, symptom.outage_from + symptom.outage}
                            : windows.front();

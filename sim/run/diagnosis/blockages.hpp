@@ -9,7 +9,7 @@
 namespace faultline {
 
 /// Fills in `blockages`: in order of time if they took turns, else the largest first. A limit that
-/// is full only of blocked requests becomes `filled`. Returns an attempt for each sampled request
+/// is full only of blocked requests is dropped. Returns an attempt for each sampled request
 /// that was blocked.
 std::vector<BlockedAttempt> find_blockages(const Run& run, const ChargeLedger& ledger,
                                            const LatencyBaseline& baseline, Episode& episode);

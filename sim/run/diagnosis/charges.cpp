@@ -248,6 +248,15 @@ ChargeLedger::Failure ChargeLedger::failure(const TracedOperation& traced) const
   return found;
 }
 
+std::optional<ResourceKey> ChargeLedger::Failure::pool() const {
+  if (!verdict && charges.empty()) return std::nullopt;
+  const auto time_of = [](const auto& each) { return each.second; };
+  const Charge charge = verdict ? *verdict : std::ranges::max_element(charges, {}, time_of)->first;
+  if (!charge.is_of_resource() || charge.resource.kind->type != resources::pool)
+    return std::nullopt;
+  return charge.resource;
+}
+
 bool ChargeLedger::failed_its_caller(const BlockedAttempt& attempt) const {
   if (!attempt.last || attempt.parent == RequestSpan::root) return attempt.last;
   const RequestSpan& caller = spans_[attempt.parent];

@@ -69,6 +69,9 @@ class ChargeLedger {
     std::optional<Charge> verdict;
     Charges charges;
     const RequestSpan* abandoned = nullptr;  ///< that call, if a service gave up on it
+
+    /// The pool that refused the request, or at which it spent most of its time.
+    std::optional<ResourceKey> pool() const;
   };
   Failure failure(const TracedOperation& traced) const;
   /// Whether its call gave up with it, and was the last to fail before the caller did.

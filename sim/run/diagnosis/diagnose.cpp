@@ -390,8 +390,12 @@ class Diagnostician {
       }
       operations = ledger().operations(workload, bad);
       std::vector<TracedOperation> healthy = ledger().operations(workload, calm);
-      std::erase_if(healthy,
-                    [](const TracedOperation& each) { return !was_served(each.operation); });
+      // The clients of other regions have other distances, which would hide what has grown.
+      const std::vector<std::uint16_t>& regions = episode.symptom.regions;
+      std::erase_if(healthy, [&](const TracedOperation& each) {
+        return !was_served(each.operation) ||
+               (!regions.empty() && std::ranges::count(regions, each.operation.region) == 0);
+      });
       usual = mean_charges(ledger(), healthy);
       affected = affected_in(episode, bad);
       auto [limit, delay] = episode.symptom.kind == Symptom::Kind::errors
@@ -411,8 +415,13 @@ class Diagnostician {
     if (episode.symptom.kind != Symptom::Kind::lag) {
       auto blocked = find_blockages(
           run_, ledger(), finders_[episode.of - scenario_.services.size()].baseline(), episode);
+      if (outlasts_trigger(episode)) affected = affected_in(episode, episode.windows);
+      const bool is_blocked =
+          !episode.blockages.empty() ||
+          (episode.delay && episode.delay->charge.kind == Charge::Kind::unreachable);
+      if (is_blocked && !episode.limit)
+        episode.filled = finder.filled_pool(affected, episode.symptom.affected);
       if (episode.symptom.kind == Symptom::Kind::errors) {
-        if (outlasts_trigger(episode)) affected = affected_in(episode, episode.windows);
         episode.causes =
             count_causes(run_, finder, episode, std::move(affected), std::move(blocked), usual);
       }

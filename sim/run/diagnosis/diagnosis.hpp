@@ -153,7 +153,7 @@ struct Episode {
 
   std::vector<Blockage> blockages{};
   FailureCauses causes{};
-  std::optional<Limit> filled{};  ///< a pool that is full only because its holders are blocked
+  std::optional<Limit> filled{};  ///< a pool whose blocked holders shut out other requests
   std::optional<Limit> limit{};
   std::optional<Delay> delay{};  ///< with a limit that is a pool: what its holders waited for
   std::optional<Amplifier> amplifier{};

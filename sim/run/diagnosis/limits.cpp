@@ -284,6 +284,35 @@ LimitFinder::Found LimitFinder::follow(const Delay& lead) const {
   return {limit_of(*usage, lead.share), std::nullopt};
 }
 
+std::optional<Limit> LimitFinder::filled_pool(std::span<const TracedOperation> affected,
+                                              std::uint64_t count) const {
+  constexpr double min_share = 0.2;
+  // A request that never left a queue met no obstacle, but its peers show what awaited it.
+  const auto peers_of = [](const Operation& each) {
+    return std::tuple(each.workload, each.kind, each.region);
+  };
+  std::map<decltype(peers_of({})), std::vector<TimeWindow>> blocked;
+  for (const BlockedAttempt& each : run_.blocked_attempts()) {
+    std::vector<TimeWindow>& times = blocked[peers_of(run_.history().operations[each.operation])];
+    if (times.empty() || each.to > times.back().to) times.push_back({each.from, each.to});
+  }
+  std::map<ResourceKey, double> stopped;
+  double all = 0;
+  for (std::size_t i = 0; i < affected.size(); i += stride_of(affected)) {
+    const TracedOperation& each = affected[i];
+    all += each.weight;
+    const Time sent = run_.request_spans()[each.attempts.front()].sent;
+    if (contains(blocked[peers_of(each.operation)], sent)) continue;
+    if (const auto pool = ledger_.failure(each).pool()) stopped[*pool] += each.weight;
+  }
+  all = std::max(all, static_cast<double>(count) / static_cast<double>(stride_of(affected)));
+  const auto most =
+      std::ranges::max_element(stopped, {}, [](const auto& each) { return each.second; });
+  if (most == stopped.end() || most->second < min_share * all) return std::nullopt;
+  const ResourceUsage* usage = usage_of(most->first);
+  return usage != nullptr ? std::optional(limit_of(*usage, most->second / all)) : std::nullopt;
+}
+
 LimitFinder::Found LimitFinder::of_latency(const Charges& charges, const Charges& usual) const {
   const auto lead = largest(charges, usual);
   return lead ? follow(*lead) : Found{};

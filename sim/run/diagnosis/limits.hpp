@@ -28,6 +28,11 @@ class LimitFinder {
   Found of_latency(const Charges& charges, const Charges& usual) const;
   /// Without sampled requests: among the resources of the services that `from` reach.
   std::optional<Limit> deepest_saturated(std::span<const OwnerId> from) const;
+  /// The pool that stopped most of the `affected` requests whose kind had no obstacle at the time.
+  /// There is none if it stopped so few that the harm would be about the same without it.
+  /// `count` includes the affected requests that were never sent, and so left no trace.
+  std::optional<Limit> filled_pool(std::span<const TracedOperation> affected,
+                                   std::uint64_t count) const;
 
  private:
   const ResourceUsage* usage_of(const ResourceKey& key) const;

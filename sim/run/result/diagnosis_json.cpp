@@ -343,6 +343,13 @@ class DiagnosisWriter {
             5 * each.refused > 4 * unknown)
           add_limit(std::exchange(unknown, 0), limit({each}));
       }
+    } else if (of.filled && of.blockages.empty()) {
+      const Json pool = limit(*of.filled);
+      add(of.causes.by_delay, "delay", written["delay"]["of"],
+          fmt::format("the {} of {} was full of requests that waited for {}",
+                      pool["noun"].get<std::string>(), pool["of"].get<std::string>(),
+                      written["delay"]["of"].get<std::string>()),
+          pool["settings"].empty() ? "" : pool["settings"][0]["name"].get<std::string>());
     } else if (of.delay) {
       add(of.causes.by_delay, "delay", written["delay"]["of"],
           "requests failed or were held up at " + written["delay"]["of"].get<std::string>(), "");

@@ -54,7 +54,7 @@ class Reasons(ProgramCase):
         self.assertEqual(episode["reasons"][0]["setting"], "min_acks")
         self.assertGreater(episode["reasons"][0]["share"], 0.95)
         locked = worst(store("postgres", crash(1), nodes=2, acks=1, min_acks=1))
-        self.assertEqual(locked["filled"]["resource"], "locks")
+        self.assertEqual(locked["filled"]["resource"], "server_connections")
 
     def test_a_single_failure_at_the_start_has_its_cause(self):
         scenario = store("zookeeper", users={"arrivals": {"constant": "5/s"}, "mix": {"put": 1}})

@@ -37,6 +37,73 @@ class Causes(ProgramCase):
         return {(each["reason"], each["service"], each["setting"]): each["affected"]
                 for each in episode["causes"]}
 
+    def test_a_paused_sentinel_has_no_vote(self):
+        """One of two sentinels is no majority, however short the timer is."""
+        episode = episodes("redis:down-after-milliseconds=3000", "--nodes", "2", "--load", "50/s",
+                           "--pause", "leader@10s+40s")[0]
+        self.assertEqual([(each["reason"], each["reached"], each["needed"])
+                          for each in episode["causes"]], [("no_majority", 1, 2)])
+        self.assertNotIn("no_failover", episode)
+
+    def test_a_pool_is_named_for_the_requests_that_never_call_the_silent_service(self):
+        """One probe a second takes the last of 5 connections at 14 s."""
+        health = [{"transaction": "db", "steps": [{"get": "db"}, {"call": "broker"}]}]
+        app = application({"get": "db"}, nodes=1, pool_size=5, pool_timeout="30s", timeout="60s")
+        app["endpoints"]["health"] = health
+        scenario = design({"app": app, "broker": {"model": "microservice", "nodes": 1},
+                           "db": {"preset": "postgres", "nodes": 1}}, "app",
+                          {"at": "10s", "for": "30s", "pause": "broker"}, rate="5/s", mix={"page": 1})
+        scenario["workloads"]["probes"] = {"target": "app", "arrivals": {"constant": "1/s"},
+                                           "mix": {"health": 1}}
+        found = {each["of"]: each for each in episodes(scenario)}
+        self.assertNotIn("filled", found["probes"])
+        self.assertAlmostEqual(found["users"]["from"], 14.5, delta=1)
+        self.assertEqual(found["users"]["filled"]["resource"], "connection_pool")
+        self.assertEqual(list(self.causes(found["users"])), [("delay", "broker", "pool_size")])
+
+    def test_a_pool_that_adds_little_to_an_outage_is_not_named(self):
+        """The pool refuses the minority's reads for the 10 s until its primary steps down. Those
+        are 2,500 of over 35,000 failures. Afterwards these clients are far from the primary."""
+        outage, slow = episodes("postgres:synchronous", "--regions", "3", "--partition", "minority")
+        self.assertNotIn("filled", outage)
+        self.assertEqual((slow["limit"], slow["delay"]["kind"]), (None, "network"))
+
+    def test_commits_that_wait_for_a_slow_follower_are_the_cause_and_not_their_locks(self):
+        """250 writes/s that take 400 ms each need all 100 connections, with or without locks."""
+        for store in "postgres:acks=all", "postgres:acks=all,row_locks=false":
+            episode = episodes(store, "--slow", "follower:200ms@3s+10s", "--duration", "15s")[0]
+            self.assertEqual(next(iter(self.causes(episode))), ("slow_replica", "db", "acks"))
+            self.assertIsNone(episode["limit"])
+            self.assertEqual(episode["filled"]["resource"], "server_connections")
+
+    def test_lost_packets_are_not_a_slow_replica(self):
+        for fault, reason in ((("--loss", "2%@3s+10s"), "retransmission"),
+                              (("--slow", "kafka/1:200ms@3s+10s"), "replica_behind")):
+            episode = episodes("kafka", *fault, "--duration", "15s")[0]
+            self.assertEqual([each["reason"] for each in episode["reasons"]], [reason])
+
+    def test_consumers_beyond_the_partitions_are_idle(self):
+        for nodes, idle in (8, 4), (4, 0):
+            result = json.loads(output("run", f"kafka:partitions=4+worker:nodes={nodes}",
+                                       "--duration", "5s", "--json"))
+            self.assertEqual(result["services"]["worker"]["phases"]["all"]["idle_consumers"], idle)
+
+    def test_last_writer_wins_reports_the_writes_that_it_overruled(self):
+        """A write loses if the other region writes the key before the write arrives there. The
+        sessions take turns, so 4 writes/s alternate between two regions that are 50 ms apart, and
+        1 - exp(-0.2) = 18.1 % of them lose."""
+        def findings(**db):
+            scenario = design({"db": {"nodes": 2, "on": ["a", "b"], **db}}, "db", duration="1000s",
+                              arrivals={"poisson": "4/s"}, mix={"put": 1}, keys={"count": 1},
+                              sessions=200, **{"from": ["a", "b"]})
+            scenario["topology"] = {"regions": {"a": 1, "b": 1},
+                                    "links": [{"between": ["a", "b"], "latency": "50ms"}]}
+            return result_of(scenario)["services"]["db"].get("findings", [])
+
+        for db in {"model": "multi_leader"}, {"model": "causal"}:
+            self.assertAlmostEqual(float(findings(**db)[0]["text"].split()[0]), 18.1, delta=1.5)
+        self.assertEqual(findings(model="multi_leader", conflicts="siblings"), [])
+
     def test_a_balancer_sends_to_a_dead_node_until_its_checks_fail(self):
         services = {"lb": {"preset": "alb", "upstream": "api"},
                     "api": application({"work": "2ms"}, nodes=3)}
