@@ -204,6 +204,12 @@ std::optional<Finding> finding_of_bottleneck(const Summary& run, const Episodes&
   const Busiest& first = run.bottlenecks(time)[0];
   const BusiestResource found{first, time, run.extrapolation.overloaded.contains(time),
                               run.services_without_cpu()};
+  // A pool that is full of blocked requests is a symptom of what blocks them.
+  const auto is_blocked = [](const Episode* each) { return !each->reasons.empty(); };
+  if (first.saturated && !found.overloaded_at_full_size &&
+      (!first.pool.empty() || first.resource == "threads") &&
+      std::ranges::any_of(episodes, is_blocked))
+    return std::nullopt;
   if (found.overloaded_at_full_size || first.saturated) return finding(found);
   // A resharding has two capacities, which its own finding gives. A system that already fails has
   // another limit, and no room to project.

@@ -52,7 +52,8 @@ class Causes(ProgramCase):
         app["endpoints"]["health"] = health
         scenario = design({"app": app, "broker": {"model": "microservice", "nodes": 1},
                            "db": {"preset": "postgres", "nodes": 1}}, "app",
-                          {"at": "10s", "for": "30s", "pause": "broker"}, rate="5/s", mix={"page": 1})
+                          {"at": "10s", "for": "30s", "pause": "broker"}, rate="5/s",
+                          mix={"page": 1})
         scenario["workloads"]["probes"] = {"target": "app", "arrivals": {"constant": "1/s"},
                                            "mix": {"health": 1}}
         found = {each["of"]: each for each in episodes(scenario)}
@@ -67,6 +68,10 @@ class Causes(ProgramCase):
         outage, slow = episodes("postgres:synchronous", "--regions", "3", "--partition", "minority")
         self.assertNotIn("filled", outage)
         self.assertEqual((slow["limit"], slow["delay"]["kind"]), (None, "network"))
+
+    def test_a_pool_is_not_named_if_no_request_could_have_been_served(self):
+        self.assertNotIn("thread pool", output("run", "app+postgres", "--pause", "db@3s+5s",
+                                               "--duration", "10s", "--no-report"))
 
     def test_commits_that_wait_for_a_slow_follower_are_the_cause_and_not_their_locks(self):
         """250 writes/s that take 400 ms each need all 100 connections, with or without locks."""
