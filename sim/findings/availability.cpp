@@ -62,10 +62,11 @@ struct MedianRise {
   std::string kind;  ///< of the operations; empty if all took longer
   Measured from, to;
   std::string when{};  ///< It is the phase in words.
-  FAULTLINE_FINDING("median_rise", workload, phase, kind, from, to, when)
+  std::string statistic = "median";
+  FAULTLINE_FINDING("median_rise", workload, phase, kind, from, to, when, statistic)
 
   std::string clause() const {
-    return fmt::format("median latency{}{} rose from {} to {}",
+    return fmt::format("{} latency{}{} rose from {} to {}", statistic,
                        kind.empty() ? "" : " of " + wording::operations_of_kind(kind),
                        joined_by("for", workload), wording::duration(from), wording::duration(to));
   }
@@ -131,7 +132,7 @@ std::pair<const Workload*, std::optional<MedianRise>> median_rise(const Summary&
       const auto consider = [&](const Requests& usual, const Requests& now,
                                 const std::string& kind) {
         const double factor = now.latency.p50 / usual.latency.p50;
-        if (!(now.availability > 0.9 && usual.ok >= 20 && now.ok >= 20 && factor > largest))
+        if (!(now.served() > 0.9 && usual.ok >= 20 && now.ok >= 20 && factor > largest))
           return false;
         largest = factor;
         found = {&workload,
@@ -256,8 +257,10 @@ Finding finding_of_slowness(const Summary& run, const summary::RunHarm& harm) {
   summary::MetricRef usual = harm.quantity;
   usual.phase = "before";
   Finding found = finding(
-      MedianRise{among_several(run, run.workloads[usual.of]), harm.quantity.phase, usual.kind,
-                 usual.value_in(run), harm.value, when_text(run, harm.quantity.phase)},
+      MedianRise{
+          among_several(run, run.workloads[usual.of]), harm.quantity.phase, usual.kind,
+          usual.value_in(run), harm.value, when_text(run, harm.quantity.phase),
+          usual.path == "latency.p50" ? "median" : usual.path.substr(usual.path.find('.') + 1)},
       usual.of);
   if (const std::string cause = harm_cause_text(harm, run); !cause.empty())
     found.cause = wording::sentence(cause);

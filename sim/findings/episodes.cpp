@@ -338,6 +338,8 @@ class EpisodeWording {
       const Event& loss = events_[events_.size() - 2];
       if (loss.service == last.service && last.at - loss.at < 5) return "; " + event_text(loss);
     }
+    if (episode_.times <= 2 && !has_setting(last) && last.times > 2)
+      return fmt::format("; {}, the last of {:g} times", event_text(last), last.times);
     if (episode_.times <= 2 || has_setting(last)) return "; " + event_text(last);
     const auto cause = std::find_if(events_.rbegin(), events_.rend(), has_setting);
     if (cause == events_.rend() || !(last.times > 2)) return "";

@@ -13,7 +13,7 @@ class RunFindings {
  public:
   explicit RunFindings(const Summary& run) : run_(run) {
     for (const Episode& each : run.diagnosis.episodes) {
-      if (!is_detour(each, run))
+      if (!is_minor_slowness(each, run))
         (each.is(SymptomKind::staleness) ? stale_ : episodes_).push_back(&each);
     }
   }
@@ -255,7 +255,7 @@ class RunFindings {
 
   const Summary& run_;
   std::vector<RunHarm> harms_ = harms_of(run_);
-  Episodes episodes_;  ///< They are neither stale reads nor detours.
+  Episodes episodes_;  ///< They are neither stale reads nor minor.
   Episodes stale_;
   Episodes episodes_told_;
   std::size_t harms_told_ = 0;  ///< So many findings end with the last harm.

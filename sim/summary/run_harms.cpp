@@ -13,6 +13,7 @@ namespace faultline::summary {
 namespace {
 
 constexpr double trifle_share = 0.005;
+constexpr double tail_rise = 3;
 
 bool fails_requests(const Episode& episode) {
   return episode.is(SymptomKind::errors) || episode.symptom.outage > 0 ||
@@ -25,6 +26,16 @@ bool starts_with_event(const Episode& episode) {
   };
   return !episode.trigger.kind.empty() &&
          (is_near(episode.trigger) || std::ranges::any_of(episode.trigger.faults, is_near));
+}
+
+/// The phase that has the largest part of an episode.
+std::string phase_of(const Episode& episode, const Summary& run) {
+  const auto overlap = [&](const Summary::Phase& each) {
+    const bool is_too_early = each.name == "before" && !episode.trigger.fault.empty();
+    return is_too_early ? -INFINITY
+                        : std::fmin(each.to, episode.to) - std::fmax(each.from, episode.from);
+  };
+  return run.phases.size() < 2 ? "all" : std::ranges::max(run.phases, {}, overlap).name;
 }
 
 Cause cause_of(const Episode& episode) {
@@ -56,7 +67,7 @@ class HarmList {
       else if (each.is(SymptomKind::latency) && !fails_requests(each))
         add_slowness(each);
     }
-    for (const Workload& each : run_.workloads) add_doubled_median(each);
+    for (const Workload& each : run_.workloads) add_slow_phase(each);
     cold_sort(all_, {}, [](const RunHarm& each) { return std::pair(each.is_trifle, each.group); });
     return std::move(all_);
   }
@@ -90,20 +101,9 @@ class HarmList {
     harm.is_trifle = episode.trigger.kind == "start" || (is_small && !starts_with_event(episode));
   }
 
-  /// The phase that has the largest part of an episode.
-  std::string phase_of(const Episode& episode) const {
-    const auto overlap = [&](const Summary::Phase& each) {
-      const bool is_too_early = each.name == "before" && !episode.trigger.fault.empty();
-      return is_too_early ? -INFINITY
-                          : std::fmin(each.to, episode.to) - std::fmax(each.from, episode.from);
-    };
-    return run_.phases.size() < 2 ? "all" : std::ranges::max(run_.phases, {}, overlap).name;
-  }
-
-  bool has_harm(HarmClass group, const std::string& of, const std::string& phase = "") const {
+  bool has_harm(HarmClass group, const std::string& of) const {
     return std::ranges::any_of(all_, [&](const RunHarm& each) {
-      return each.group == group && each.quantity.of == of && !each.is_trifle &&
-             (phase.empty() || each.quantity.phase == phase);
+      return each.group == group && each.quantity.of == of && !each.is_trifle;
     });
   }
 
@@ -125,7 +125,7 @@ class HarmList {
     const Workload& workload = run_.workloads[episode.of];
     const Outage outage = run_.longest_outage(workload);
     // An outage stands for the failures only if most of them lie in it.
-    const Requests& phase = workload.phases[phase_of(episode)];
+    const Requests& phase = workload.phases[phase_of(episode, run_)];
     const bool is_outage =
         (episode.symptom.outage > 0 && !episode.hit_other_kinds) || outage.keys < 1;
     const bool is_most = outage.length > episode.length * episode.symptom.value.value_or(0) / 2 ||
@@ -238,24 +238,29 @@ class HarmList {
   }
 
   void add_slowness(const Episode& episode) {
-    const std::string phase = phase_of(episode);
+    const std::string phase = phase_of(episode, run_);
     // The tail beside failures is their echo.
     const bool is_echo = std::ranges::any_of(all_, [&](const RunHarm& each) {
       return each.group == HarmClass::failures && each.episode != nullptr &&
              each.episode->trigger.fault == episode.trigger.fault &&
              each.episode->symptom.affected >= 10;
     });
-    if (is_echo || is_detour(episode, run_)) return;
+    if (is_echo || is_minor_slowness(episode, run_)) return;
     const auto risen = doubled(run_.workloads[episode.of], phase, {"p50", "p90"});
     attach(add(HarmClass::slowness, risen.value_or(MetricRef{episode.of, "latency.p99", phase})),
            episode);
   }
 
-  void add_doubled_median(const Workload& workload) {
+  /// Requests may be slower throughout a fault without making an episode.
+  void add_slow_phase(const Workload& workload) {
     for (const Requests& phase : workload.phases) {
-      const auto risen = doubled(workload, phase.name, {"p50"});
+      auto risen = doubled(workload, phase.name, {"p50"});
+      if (!risen && phase.ok >= 500 && !has_harm(HarmClass::failures, workload.name) &&
+          phase.latency.p99 > tail_rise * workload.before().latency.p99)
+        risen = doubled(workload, phase.name, {"p90", "p99"});
       // The few requests that are served in an outage say nothing about latency.
-      if (!risen || !is_during_or_after_fault(phase.name) || phase.served() < 0.25 ||
+      if (!risen || !is_during_or_after_fault(phase.name) ||
+          (risen->kind.empty() ? phase : phase.kinds[risen->kind]).served() < 0.25 ||
           has_harm(HarmClass::slowness, workload.name))
         continue;
       MetricRef usual = *risen;
@@ -313,9 +318,14 @@ Cause largest_cause(const Episode& episode) {
                           [](const Cause& each) { return each.share.value; });
 }
 
-bool is_detour(const Episode& episode, const Summary& run) {
-  return episode.is(SymptomKind::latency) && !episode.limit && !(episode.symptom.outage > 0) &&
-         run.loses_nodes() && episode.symptom.value - episode.symptom.usual < 0.005;
+bool is_minor_slowness(const Episode& episode, const Summary& run) {
+  if (!episode.is(SymptomKind::latency) || episode.limit || episode.symptom.outage > 0)
+    return false;
+  const Workload& workload = run.workloads[episode.of];
+  const Requests& phase = workload.phases[phase_of(episode, run)];
+  return (run.loses_nodes() && episode.symptom.value - episode.symptom.usual < 0.005) ||
+         (episode.symptom.affected < trifle_share * phase.ok && !fails_requests(episode) &&
+          phase.latency.p99 > tail_rise * workload.before().latency.p99);
 }
 
 }  // namespace faultline::summary

@@ -62,7 +62,8 @@ bool is_told_by_failures(const Episode& episode);
 /// Precondition: the episode has reasons.
 Cause largest_cause(const Episode& episode);
 
-/// Clients of a lost node go to another zone, which is no harm.
-bool is_detour(const Episode& episode, const Summary& run);
+/// Such an episode is no harm: the clients of a lost node only go to another zone, or it has only a
+/// few of the requests of a phase that is slow throughout.
+bool is_minor_slowness(const Episode& episode, const Summary& run);
 
 }  // namespace faultline::summary

@@ -230,7 +230,7 @@ def harms(result: Json) -> dict[str, float]:
     return {metric: size for metric, size in sizes.items() if size}
 
 
-@law("4", "each harm of a run is in a comparison, with the same number")
+@law("4", "each harm of a run is in a comparison, with the same number and cause")
 def harms_are_compared(it: Case) -> Claims:
     def shown(metric: str) -> list[float]:
         return [row["values"][0] for row in it.comparison["table"] if row.get("metric") == metric]
@@ -245,6 +245,10 @@ def harms_are_compared(it: Case) -> Claims:
             yield (any(isclose(share(phase), value or 0) for phase in phases
                        for value in shown(metric)),
                    f"run has {metric} {share(clients(it.result))}, compare {shown(metric)}")
+    worst = it.result["facts"].get("suffered", [{}])[0]
+    if worst.get("group") == "failures" and not worst["is_trifle"] and "text" in worst["cause"]:
+        told = " ".join(each["text"] for each in it.comparison["findings"]).lower()
+        yield worst["cause"]["text"].lower() in told, f"run blames {worst['cause']}, compare {told}"
 
 
 def latency_ranges(folder: str, warmup: float) -> dict[str, tuple[float, float]]:

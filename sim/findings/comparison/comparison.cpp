@@ -145,12 +145,12 @@ class Sentences {
       : runs_(runs), quantities_(quantities) {
     // Harms keep their order. Of the rest, the largest difference is named, or else the median.
     for (const Quantity& each : quantities) {
-      if (!each.subject.empty()) named_.push_back(&each);
+      if (!each.subject.empty() && !is_outweighed(each.subject)) named_.push_back(&each);
     }
     cold_sort(named_, std::greater{}, [](const Quantity* each) {
       const double bonus =
           each->chart == "metrics" || each->id == "capacity" ? 0.1 : (each->always_shown ? 1.5 : 1);
-      return each->is_harm ? INFINITY : bonus * each->spread();
+      return each->is_harm ? INFINITY : bonus * std::log(each->spread());
     });
   }
 
@@ -192,6 +192,20 @@ class Sentences {
  private:
   using Side = std::vector<std::size_t>;
   using Items = std::vector<const Quantity*>;
+
+  /// Whether the subject has only trifles, and only in runs that have a real harm to tell.
+  bool is_outweighed(const std::string& subject) const {
+    std::set<std::size_t> harmed;
+    std::set<std::size_t> concerned;
+    for (const Quantity& each : quantities_) {
+      for (const auto& [run, harm] : each.harms) {
+        if (each.subject == subject && !harm.is_trifle) return false;
+        if (each.subject == subject) concerned.insert(run);
+        if (!harm.is_trifle) harmed.insert(run);
+      }
+    }
+    return !concerned.empty() && std::ranges::includes(harmed, concerned);
+  }
 
   bool differs(const std::string& subject) const {
     return std::ranges::any_of(
@@ -265,6 +279,10 @@ class Sentences {
     if (each.id == "outage.longest") value += extent(each, side);
     if (const std::size_t at = found.predicate.find("{}"); at != std::string::npos)
       found.predicate.replace(at, 2, value);
+    const auto goes_on = [&](std::size_t run) {
+      return each.harms.contains(run) && each.harms.at(run).scope.ongoing;
+    };
+    if (is_price && std::ranges::all_of(side, goes_on)) found.predicate += each.says.ongoing;
     return found;
   }
 
@@ -301,7 +319,7 @@ class Sentences {
     const auto lesser = std::ranges::find_if(gains, [&](const Quantity* each) {
       return each->harms.contains(side[0]) && each->chart != "latency";
     });
-    if (lesser != gains.end() && (prices.empty() || !prices[0]->is_harm)) {
+    if (lesser != gains.end() && (prices.empty() || !prices[0]->harms.contains(side[0]))) {
       std::iter_swap(lesser, gains.end() - 1);
       facts.cause = cause(*gains.back(), side);
       prices.clear();
@@ -321,6 +339,11 @@ class Sentences {
     if (prices.empty() && !facts.cause.empty() && gains.back()->id == "availability")
       facts.gains.back().predicate += " and failed the rest";
     Finding& found = found_.emplace_back(finding(facts));
+    if (prices.size() > 1 && runs_.size() == 2 && prices[1]->chart == "availability") {
+      if (const std::string why = cause(*prices[1], side[0]);
+          !why.empty() && causes_.insert(why).second)
+        found.caveats = " Requests failed since " + as_clause(why) + ".";
+    }
     for (const std::size_t run : side) {
       if (const std::string own = failover_caveats(runs_[run].summary); caveats_.insert(own).second)
         found.caveats += own;
@@ -438,6 +461,9 @@ Finding no_difference(const ComparedRuns& runs, const std::optional<Row>& leadin
     found.caveats = hot_shard_text(*hot);
   else if (const auto limit = runs.back().summary.limit_in("all"))
     found.caveats = fmt::format(" In {}, {}.", runs.back().name, limit_clause(*limit));
+  else if (const auto served = finding_of_availability(runs.back().summary, {});
+           served && served->id == "stayed_available")
+    found.caveats = fmt::format(" In {}, {}.", runs.back().name, as_clause(served->text()));
   if (leading) found.caveats += fmt::format(" The runs differ in {}.", leading->title);
   return found;
 }

@@ -117,10 +117,7 @@ class HarmRows {
       };
       row.none_may_be_chance = share_stale_risk(runs_);
       // No sampled read may have been stale.
-      row.cause = [](const Summary& of, const Summary&) {
-        const std::string risk = of.risk("stale_reads");
-        return risk.empty() ? of.services[of.measured.front().name].not_guaranteed : risk;
-      };
+      row.cause = [](const Summary& of, const Summary&) { return of.risk("stale_reads"); };
       const MetricRef usual{metric.of, path, usual_phase(runs_, metric.of)};
       if (metric.phase != usual.phase && metric.phase != "all")
         add_below("  without faults", path, "fraction", quantity_of(usual, "", "").metric.value_of);
@@ -128,7 +125,7 @@ class HarmRows {
       const std::string lag = path.starts_with("replication") ? "replication lag" : "lag";
       add_plain(lag + " of " + metric.of + " at most", "duration", "metrics",
                 {"kept " + metric.of + " up to date", "kept " + metric.of + " up to date",
-                 "let " + metric.of + " fall {} behind"})
+                 "let " + metric.of + " fall {} behind", "", " without catching up"})
           .min_gap = 0.5;
     } else {
       const std::string count =
@@ -158,6 +155,7 @@ class HarmRows {
     Quantity& longest = add_row(
         harm, outage, quantity_of(outage, "longest outage" + whose, "duration"), "availability");
     longest.says.worse = "had an outage of {}" + whose;
+    longest.says.ongoing = " until the run ended";
     longest.min_gap = 0.5;
     longest.always_shown =
         any_run(runs_, [&](const Summary& run) { return outage.value_in(run) > 0.5; });

@@ -23,7 +23,8 @@ struct Quantity {
   /// These say that a run has none of it, less or more. "{}" stands for the value.
   struct Predicates {
     std::string none{}, better{}, worse{};
-    std::string when{};  ///< It follows `worse`, once for two prices.
+    std::string when{};     ///< It follows `worse`, once for two prices.
+    std::string ongoing{};  ///< It follows `worse` if the harm has not ended.
   } says{};
   /// A sentence names one quantity of a subject, and none that has no subject.
   std::string subject{};

@@ -256,6 +256,27 @@ class Diagnostician {
         .deepest_saturated(starting_points(episode.of));
   }
 
+  /// A consumer's pool is only a symptom if all its nodes are full, and yet they process less than
+  /// before the fault: they wait for something that the fault has harmed.
+  bool is_held_up(const Episode& episode) const {
+    const ServiceSettings& consumer = scenario_.services[episode.of];
+    if (!episode.trigger.fault || change_of(run_, *episode.trigger.fault) != nullptr ||
+        !episode.limit)
+      return false;
+    const ResourceUsage& usage = episode.limit->usage;
+    const std::vector<double> rates = evidence_.values("service", consumer.name, "processing_rate");
+    const auto mean_rate = [&](TimeWindow time) {
+      const Intervals intervals = intervals_of(run_, {&time, 1});
+      double sum = 0;
+      for (const std::size_t i : intervals) sum += rates[i];
+      return sum / static_cast<double>(intervals.size());
+    };
+    return usage.key.of == episode.of && usage.key.kind->type == resources::pool &&
+           usage.on >= consumer.nodes_each() &&
+           mean_rate({episode.from(), std::min(episode.to(), episode.trigger.end())}) <
+               0.9 * mean_rate(evidence_.without_faults());
+  }
+
   /// A lag that has no cause and does not grow is the time that a record takes.
   bool is_steady_lag(const Episode& episode) const {
     if (episode.trigger.fault || episode.trigger.surge || episode.limit ||
@@ -409,6 +430,7 @@ class Diagnostician {
       if (!episode.limit && episode.symptom.kind == Symptom::Kind::lag) {
         episode.limit = limit_at_peak(episode);
       }
+      if (episode.symptom.kind == Symptom::Kind::lag && is_held_up(episode)) episode.limit.reset();
       if (episode.limit) episode.delay.reset();
     }
     if (episode.limit && !holds_up_enough(episode, operations)) episode.limit.reset();

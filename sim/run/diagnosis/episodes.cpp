@@ -21,11 +21,19 @@ constexpr double min_excess = 4;
 void add_trigger(const Evidence& evidence, Episode& episode, TimeWindow worst) {
   Trigger& trigger = episode.trigger;
   if (!trigger.tested || !trigger.fault) trigger.surge = find_surge(evidence, worst);
-  // A change of the load is that surge, and not its rival.
-  const auto is_the_surge = [&](const FaultSpan& each) {
+  // Harm may outlast the surge that a change of the workloads began.
+  const auto changes_only_workloads = [&](const FaultSpan& each) {
     const Change* const change = change_of(evidence.run, each);
-    return trigger.surge && change != nullptr && change->steps.empty() &&
-           each.from <= trigger.surge->time.from + grace_of(evidence.run);
+    return change != nullptr && change->steps.empty();
+  };
+  if (!trigger.surge && !trigger.tested && trigger.faults.size() > 1 &&
+      std::ranges::all_of(trigger.faults, changes_only_workloads))
+    trigger.surge = find_surge(evidence, {trigger.faults.front().from, worst.to});
+  // A change of the load begins or ends that surge, and is not its rival.
+  const auto is_the_surge = [&](const FaultSpan& each) {
+    return trigger.surge && changes_only_workloads(each) &&
+           (each.from <= trigger.surge->time.from + grace_of(evidence.run) ||
+            std::chrono::abs(each.from - trigger.surge->time.to) <= grace_of(evidence.run));
   };
   if (std::erase_if(trigger.faults, is_the_surge) > 0) anchor_trigger(episode, episode.from());
   const Time calm_until = evidence.without_faults().to;

@@ -254,8 +254,10 @@ LimitFinder::Found LimitFinder::follow(const Delay& lead) const {
     return limit ? Found{limit, std::nullopt} : Found{std::nullopt, lead};
   }
   if (charge.resource.kind->type == resources::guard) {
+    // A limit that only refused a few requests did not cause what a breaker refused.
     const auto limit = deepest_saturated({&charge.resource.to, 1});
-    return limit ? Found{limit, std::nullopt} : Found{std::nullopt, lead};
+    return limit && limit->usage.saturated(nearly_full) ? Found{limit, std::nullopt}
+                                                        : Found{std::nullopt, lead};
   }
   const ResourceUsage* usage = usage_of(charge.resource);
   const bool is_limit =
@@ -354,7 +356,8 @@ LimitFinder::Found LimitFinder::of_failures(std::span<const TracedOperation> fai
   std::map<ResourceKey, double> shares;
   for (Found& found : each_of_failures(failed, usual, 4)) {
     const bool guards =
-        !found.limit && found.delay->charge.kind == Charge::Kind::refusal && best_share > 0;
+        !found.limit && found.delay->charge.kind == Charge::Kind::refusal &&
+        (best_share > 0.2 || (best.limit && best.limit->usage.saturated(nearly_full)));
     const double share =
         found.limit ? shares[found.limit->usage.key] += *found.limit->share : found.delay->share;
     if (guards || share <= best_share) continue;
