@@ -19,7 +19,7 @@ std::string episode_cause_text(const summary::Cause& cause, const Episode& episo
     return (cause.share < 0.5 ? "in part, " : "") + with_setting(cause);
   if (std::string own = findings_of_episode(episode, false)[0].cause;
       cause.reason == "delay" && !own.empty())
-    return own;
+    return own.starts_with("They ") ? own.replace(0, 4, "The affected requests") : own;
   const auto event = std::ranges::find_if(
       episode.events, [](const summary::Event& each) { return !each.setting.empty(); });
   return event != episode.events.end() ? with_setting(*event) : failure_text(episode.delay);

@@ -64,7 +64,8 @@ Cause latency_cause(const Summary& run, const MetricRef& slow, const Summary& re
   for (const Service& store : run.services) {
     if (!is_unknown && (grown.service != store.name || grown.reason == "queue")) continue;
     // A client may reach a store by a longer way, which is no wait in the store.
-    if (grown.reason == "network" && grown.share > 0.75) continue;
+    if (grown.reason == "network" && (grown.share > 0.75 || &run == &reference)) continue;
+    if (is_unknown && &run == &reference && run.workloads[slow.of].target != store.name) continue;
     if (const Names waits = waits_in(store, run, slow, reference, fast); !waits.empty())
       return {store.name, "waits_for", wording::listed(waits)};
   }

@@ -203,7 +203,10 @@ class HarmList {
     if (std::ranges::count(all_, "stale_fraction", &Harm::harm) > 0) return;
     for (const Check& each : run_.checks) {
       if (!each.violated() || !each.service.empty() || each.model() == "convergence") continue;
-      add(HarmClass::wrong_answers, {each.subject, "checks"}).value = 1;
+      RunHarm& harm = add(HarmClass::wrong_answers, {each.subject, "checks"});
+      harm.value = 1;
+      // Where the settings allow stale reads, too few were wrong to be counted.
+      harm.is_trifle = !run_.risk("stale_reads").empty();
       return;
     }
   }
@@ -246,7 +249,10 @@ class HarmList {
              each.episode->symptom.affected >= 10;
     });
     if (is_echo || is_minor_slowness(episode, run_)) return;
-    const auto risen = doubled(run_.workloads[episode.of], phase, {"p50", "p90"});
+    // An episode moves no percentile that lies below all its requests.
+    const Workload& workload = run_.workloads[episode.of];
+    const bool is_broad = episode.symptom.affected > 0.02 * workload.phases[phase].ok;
+    const auto risen = is_broad ? doubled(workload, phase, {"p50", "p90"}) : std::nullopt;
     attach(add(HarmClass::slowness, risen.value_or(MetricRef{episode.of, "latency.p99", phase})),
            episode);
   }

@@ -336,12 +336,13 @@ class Sentences {
     if (gains.empty() && prices[0]->subject == "latency")
       facts.prices.back().predicate += fmt::format(" ({}: {})", runs_[prices[0]->best].name,
                                                    prices[0]->row().cells[prices[0]->best].text);
-    if (prices.empty() && !facts.cause.empty() && gains.back()->id == "availability")
-      facts.gains.back().predicate += " and failed the rest";
+    if (prices.empty() && !facts.cause.empty())
+      facts.gains.back().predicate +=
+          gains.back()->id == "availability" ? " and failed the rest" : ", but still some";
     Finding& found = found_.emplace_back(finding(facts));
     if (prices.size() > 1 && runs_.size() == 2 && prices[1]->chart == "availability") {
       if (const std::string why = cause(*prices[1], side[0]);
-          !why.empty() && causes_.insert(why).second)
+          !why.empty() && !why.starts_with("in part") && causes_.insert(why).second)
         found.caveats = " Requests failed since " + as_clause(why) + ".";
     }
     for (const std::size_t run : side) {
@@ -429,7 +430,13 @@ Findings own_findings(const ComparedRuns& runs, const std::vector<PageSetup>& se
   }
   Findings found;
   const auto add = [&](std::size_t run, Finding each) {
-    each.harm = fmt::format("In {}, {}.", runs[run].name, as_clause(each.harm));
+    const auto has_it = [&](const Findings& own) {
+      return std::ranges::count(own, each.harm, &Finding::harm) > 0;
+    };
+    const bool is_shared = std::ranges::all_of(remarks, has_it);
+    if (is_shared && run > 0) return;
+    each.harm =
+        fmt::format("In {}, {}.", is_shared ? "each run" : runs[run].name, as_clause(each.harm));
     each.setting.clear();
     found.push_back(
         each.id == "part"

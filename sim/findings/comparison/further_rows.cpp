@@ -197,6 +197,13 @@ class FurtherRows {
       found.says.worse =
           fmt::format("had a {} {} ({{}})", found.more_is_better ? "lower" : "higher", name);
       found.subject = found.chart = "metrics";
+      found.cause = [=](const Summary& run, const Summary&) -> std::string {
+        const auto& busiest = run.bottlenecks(phase);
+        if (unit != "duration" || busiest.empty() || busiest[0].of != service ||
+            busiest[0].utilisation < 0.8)
+          return "";
+        return fmt::format("{} is near its limit ({})", service, resource_in_use(busiest[0]));
+      };
     }
     // A part that one run lacks counts as zero. That it gets work done is no news.
     const bool counts =

@@ -115,7 +115,9 @@ class HarmRows {
       row.noise = [metric](const Summary& of) {
         return 1 / std::sqrt(metric.requests_in(of).stale_reads);
       };
-      row.none_may_be_chance = share_stale_risk(runs_);
+      row.none_may_be_chance = share_stale_risk(runs_) || !any_run(runs_, [](const Summary& of) {
+                                 return !of.total("hit_ratio").known();
+                               });
       // No sampled read may have been stale.
       row.cause = [](const Summary& of, const Summary&) { return of.risk("stale_reads"); };
       const MetricRef usual{metric.of, path, usual_phase(runs_, metric.of)};

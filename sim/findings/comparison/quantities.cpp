@@ -131,8 +131,10 @@ Quantity latency_quantity(const ComparedRuns& runs, const summary::MetricRef& me
   }
   if (least >= std::max(0.95, 1 - tail)) return found;
   found.title += " (successes only)";
-  // A run that fails its slow requests only looks fast, unless the others fail as many.
-  if (least < 0.25 || least < most - 0.05) found.says.better.clear();
+  // A run that fails its slow requests only looks fast, unless the others fail as many. The tail
+  // beside many failures is their echo.
+  if (least < 0.25 || least < most - 0.05 || (tail < 0.5 && least < 1 - tail))
+    found.says.better.clear();
   return found;
 }
 

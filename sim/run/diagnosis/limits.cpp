@@ -22,8 +22,8 @@ std::size_t stride_of(std::span<const TracedOperation> operations) {
 
 bool is_pool(const ResourceKey& key) { return key.kind->type == resources::pool; }
 
-/// What the holders of a pool spent their time on, in the phase that has most of the windows. The
-/// many short holds of a recovery would otherwise hide those that kept the pool full.
+/// What the holders of a pool spent their time on, in the first phase that has a third of the
+/// windows. The many short holds of a recovery would otherwise hide those that kept the pool full.
 Charges usual_holders(const Run& run, const ChargeLedger& ledger, const ResourceKey& pool,
                       std::span<const TimeWindow> windows,
                       std::optional<RequestGroup> group = std::nullopt) {
@@ -38,7 +38,11 @@ Charges usual_holders(const Run& run, const ChargeLedger& ledger, const Resource
       within.push_back(part);
       length += part.to - part.from;
     }
-    if (2 * length <= all) continue;
+    // A paused service holds up every call, so only a longer pause explains a full pool.
+    const bool has_pause = std::ranges::any_of(phase.active, [&](std::size_t each) {
+      return std::holds_alternative<PauseFault>(run.scenario().faults[each].fault);
+    });
+    if ((has_pause ? 2 : 3) * length <= all) continue;
     if (Charges found = ledger.holders(pool, within, group); !found.empty()) return found;
   }
   return ledger.holders(pool, windows, group);

@@ -154,7 +154,7 @@ std::optional<FaultSpan> find_remedy(const Run& run, const Episode& episode) {
   // The end of a fault or a surge explains it as well.
   const bool is_rolled_back = trigger.fault && change_of(run, *trigger.fault) != nullptr;
   if (remedy && !is_rolled_back &&
-      trigger.end() > std::min(remedy->from, episode.to() - run.interval()) &&
+      trigger.end() >= std::min(remedy->from, episode.to() - run.interval()) &&
       trigger.end() <= episode.to() + grace_of(run))
     remedy.reset();
   return remedy;
