@@ -95,7 +95,13 @@ void add_trends(const ComparedRuns& runs, std::vector<Timeline>& timelines) {
     for (const summary::RunHarm& each : harms_of(run.summary)) {
       const bool has_course = each.group != summary::HarmClass::loss && each.harm != "checks" &&
                               each.cause.reason != "monitor";
-      if (has_course && !each.is_trifle && (!worst || each.group < worst->group)) worst = each;
+      // What was about as bad before a fault shows nothing of that fault.
+      summary::MetricRef usual = each.quantity;
+      usual.phase = "before";
+      const bool is_usual = each.group == summary::HarmClass::wrong_answers &&
+                            usual.value_in(run.summary) > each.value / 1.5;
+      if (has_course && !is_usual && !each.is_trifle && (!worst || each.group < worst->group))
+        worst = each;
     }
   }
   // The p99 of two runs may be alike where their p90 is not.

@@ -155,10 +155,11 @@ class Sentences {
   }
 
   Findings all() {
-    const Quantity* const shared = shared_harm();
-    const auto is_told = [&](const Quantity* each) { return each == shared || each->differs(); };
-    const bool shared_leads = shared != nullptr && *std::ranges::find_if(named_, is_told) == shared;
-    if (shared_leads) add_shared(*shared);
+    const Items shared = shared_harms();
+    const auto is_told = [&](const Quantity* each) { return each == shared[0] || each->differs(); };
+    const bool shared_leads =
+        !shared.empty() && *std::ranges::find_if(named_, is_told) == shared[0];
+    if (shared_leads) add_shared(shared);
     // Runs that pay the same first price are one side, unless each has room for a sentence.
     std::vector<std::pair<const Quantity*, Side>> sides;
     for (std::size_t run = 0; run < runs_.size(); ++run) {
@@ -177,7 +178,7 @@ class Sentences {
       });
       add(side, gains, items(side, &Sentences::is_price));
     }
-    if (shared != nullptr && !shared_leads) add_shared(*shared);
+    if (!shared.empty() && !shared_leads) add_shared(shared);
     // The price of consistency is paid without any fault, too.
     for (const auto& [first, side] : sides) {
       if (first != nullptr && first->is_harm)
@@ -340,10 +341,10 @@ class Sentences {
       facts.gains.back().predicate +=
           gains.back()->id == "availability" ? " and failed the rest" : ", but still some";
     Finding& found = found_.emplace_back(finding(facts));
-    if (prices.size() > 1 && runs_.size() == 2 && prices[1]->chart == "availability") {
+    if (prices.size() > 1 && runs_.size() == 2 && !prices[1]->says.because.empty()) {
       if (const std::string why = cause(*prices[1], side[0]);
           !why.empty() && !why.starts_with("in part") && causes_.insert(why).second)
-        found.caveats = " Requests failed since " + as_clause(why) + ".";
+        found.caveats = prices[1]->says.because + as_clause(why) + ".";
     }
     for (const std::size_t run : side) {
       if (const std::string own = failover_caveats(runs_[run].summary); caveats_.insert(own).second)
@@ -363,23 +364,24 @@ class Sentences {
                        resource_in_use(limit));
   }
 
-  /// Returns the worst harm that no choice among the runs avoids, or null.
-  const Quantity* shared_harm() const {
+  /// Returns the two worst harms that no choice among the runs avoids.
+  Items shared_harms() const {
+    Items found;
     for (const Quantity* each : named_) {
       const auto suffers = [&](const auto& own) {
         return !own.second.is_trifle && each->values[own.first] > each->min_gap;
       };
-      if (each->undecided.empty() && !differs(each->subject) &&
+      if (found.size() < 2 && each->undecided.empty() && !differs(each->subject) &&
           std::cmp_equal(std::ranges::count_if(each->harms, suffers), runs_.size()))
-        return each;
+        found.push_back(each);
     }
-    return nullptr;
+    return found;
   }
 
-  void add_shared(const Quantity& harm) {
+  void add_shared(const Items& harms) {
     Side all(runs_.size());
     std::iota(all.begin(), all.end(), 0);
-    add(all, {}, {&harm});
+    add(all, {}, harms);
     found_.back().id = "shared_harm";
   }
 
@@ -468,11 +470,21 @@ Finding no_difference(const ComparedRuns& runs, const std::optional<Row>& leadin
     found.caveats = hot_shard_text(*hot);
   else if (const auto limit = runs.back().summary.limit_in("all"))
     found.caveats = fmt::format(" In {}, {}.", runs.back().name, limit_clause(*limit));
-  else if (const auto served = finding_of_availability(runs.back().summary, {});
-           served && served->id == "stayed_available")
-    found.caveats = fmt::format(" In {}, {}.", runs.back().name, as_clause(served->text()));
   if (leading) found.caveats += fmt::format(" The runs differ in {}.", leading->title);
   return found;
+}
+
+/// Says what a fault did if it harmed no run.
+std::optional<Finding> unharmed(const ComparedRuns& runs) {
+  std::optional<Finding> found;
+  for (const ComparedRun& run : runs) {
+    found = finding_of_availability(run.summary, {});
+    if (!found || found->id != "stayed_available" || !findings_of_harms(run.summary).empty())
+      return std::nullopt;
+  }
+  found->harm =
+      fmt::format("In {}, as in every run, {}.", runs.back().name, as_clause(found->harm));
+  return identified(*found, "own_finding", OwnFinding{runs.back().name, "stayed_available"});
 }
 
 /// The rows of the parts' phase come last, below a heading.
@@ -569,6 +581,7 @@ Comparison compare_runs(const ComparedRuns& runs, const std::vector<PageSetup>& 
   }
   if (!apart.runs.empty()) found.insert(found.begin(), finding(apart));
   if (found.empty()) found.push_back(no_difference(runs, answer.leading));
+  if (const auto calm = unharmed(runs); calm && found.size() < max_findings) found.push_back(*calm);
   const std::size_t last = std::min(found.size(), max_findings) - 1;
   found[last].caveats += caveats_of_compared(runs);
   for (const Finding& each : own_findings(runs, setups)) found.push_back(each);

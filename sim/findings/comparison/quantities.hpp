@@ -25,6 +25,7 @@ struct Quantity {
     std::string none{}, better{}, worse{};
     std::string when{};     ///< It follows `worse`, once for two prices.
     std::string ongoing{};  ///< It follows `worse` if the harm has not ended.
+    std::string because{};  ///< It begins a sentence on the cause of a second price.
   } says{};
   /// A sentence names one quantity of a subject, and none that has no subject.
   std::string subject{};
