@@ -254,8 +254,7 @@ std::optional<Finding> finding_of_availability(const Summary& run, const Episode
 }
 
 Finding finding_of_slowness(const Summary& run, const summary::RunHarm& harm) {
-  summary::MetricRef usual = harm.quantity;
-  usual.phase = "before";
+  const summary::MetricRef usual = harm.quantity.before();
   Finding found = finding(
       MedianRise{
           among_several(run, run.workloads[usual.of]), harm.quantity.phase, usual.kind,
@@ -267,9 +266,9 @@ Finding finding_of_slowness(const Summary& run, const summary::RunHarm& harm) {
   return found;
 }
 
-std::optional<Finding> finding_of_aborts(const Summary& run, double min_share) {
+std::optional<Finding> finding_of_aborts(const Summary& run) {
   std::optional<Finding> found;
-  double largest = min_share;
+  double largest = 0.001;
   for (const summary::Conflicts& each : run.diagnosis.conflicts) {
     const Workload& workload = run.workloads[each.of];
     if (!(each.affected / workload.all().operations >= largest)) continue;

@@ -1,6 +1,7 @@
 // Harms and their causes, as clauses.
 #include "sim/findings/topics.hpp"
 #include "sim/scenario/fault/phase_names.hpp"
+#include "sim/summary/latency_cause.hpp"
 
 namespace faultline::findings {
 namespace {
@@ -20,9 +21,14 @@ std::string episode_cause_text(const summary::Cause& cause, const Episode& episo
   if (std::string own = findings_of_episode(episode, false)[0].cause;
       cause.reason == "delay" && !own.empty())
     return own.starts_with("They ") ? own.replace(0, 4, "The affected requests") : own;
-  const auto event = std::ranges::find_if(
-      episode.events, [](const summary::Event& each) { return !each.setting.empty(); });
-  return event != episode.events.end() ? with_setting(*event) : failure_text(episode.delay);
+  // What happened in the service that fell behind is nearer than what happened in its source.
+  const auto rank = [&](const summary::Event& each) {
+    return std::pair(!each.setting.empty(), each.service == episode.of);
+  };
+  if (const auto event = std::ranges::max_element(episode.events, {}, rank);
+      event != episode.events.end() && !event->setting.empty())
+    return with_setting(*event);
+  return episode.is(SymptomKind::errors) ? failure_text(episode.delay) : "";
 }
 
 std::string loss_text(const summary::RunHarm& harm, const Summary& run) {
@@ -62,11 +68,12 @@ std::string harm_cause_text(const summary::RunHarm& harm, const Summary& run) {
     return stale_cause_text(harm.episode != nullptr && harm.episode->stale
                                 ? *harm.episode->stale
                                 : run.diagnosis.stale(harm.quantity.of));
-  if (harm.episode != nullptr) return episode_cause_text(cause, *harm.episode);
-  if (harm.group != summary::HarmClass::slowness) return with_setting(cause);
-  summary::MetricRef usual = harm.quantity;
-  usual.phase = "before";
-  return latency_cause_text(cause, run, harm.quantity, run, usual);
+  const std::string text = harm.episode != nullptr ? episode_cause_text(cause, *harm.episode) : "";
+  if (harm.group != summary::HarmClass::slowness || !text.empty())
+    return harm.episode != nullptr ? text : with_setting(cause);
+  const summary::MetricRef usual = harm.quantity.before();
+  return latency_cause_text(latency_cause(run, harm.quantity, run, usual), run, harm.quantity, run,
+                            usual);
 }
 
 std::string latency_cause_text(const summary::Cause& cause, const Summary& run,

@@ -55,16 +55,14 @@ struct BusiestResource {
   std::string phase;  ///< or "peak"
   bool overloaded_at_full_size;
   Names no_cpu;
-  std::string phase_text;
-  FAULTLINE_FINDING("busiest_resource", resource, phase, overloaded_at_full_size, no_cpu,
-                    phase_text)
+  std::string when;
+  FAULTLINE_FINDING("busiest_resource", resource, phase, overloaded_at_full_size, no_cpu, when)
 
   Finding text() const {
     const bool at_peak = phase == "peak";
     const bool link = resource.resource == "link";
-    const std::string when =
-        at_peak ? fmt::format(" from {:.5g} s to {:.5g} s", resource.from, resource.to)
-                : phase_text;
+    const std::string time =
+        at_peak ? fmt::format(" from {:.5g} s to {:.5g} s", resource.from, resource.to) : when;
     const std::string load = wording::rounded(resource.load) + " requests/s";
     const std::string subject = (link ? "the link " : "") + resource.of;
     const std::string use = resource_in_use(resource);
@@ -73,10 +71,10 @@ struct BusiestResource {
       found.harm = fmt::format(
           "At full size the bottleneck{} is {}: {}. It saturates at about {} requests/s{}, so the "
           "throughput, availability and latency below would not be reached.",
-          when, subject, use, wording::rounded(resource.saturates_at, 2), no_cpu_clause(no_cpu));
+          time, subject, use, wording::rounded(resource.saturates_at, 2), no_cpu_clause(no_cpu));
     } else if (resource.saturated) {
       found.harm =
-          fmt::format("The bottleneck{} is {}: {}{}{}.", when, subject, use,
+          fmt::format("The bottleneck{} is {}: {}{}{}.", time, subject, use,
                       at_peak ? ", at " + load + " on average" : "", basis_clause(resource.basis));
     } else {
       found.tone = Tone::plain;

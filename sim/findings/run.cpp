@@ -44,6 +44,13 @@ class RunFindings {
     const auto served = finding_of_availability(run_, episodes_);
     add(served, served && served->id == "median_rise");
     add(finding_of_own_writes(run_, stale_));
+    for (const RunHarm& each : harms_) {
+      if (each.is_trifle && each.harm == "stale_fraction" && each.value >= 0.001) tell(each);
+    }
+    // The latency of a lone store is what a run without faults asks about.
+    if (found_.empty() && run_.faults.empty() && run_.services.size() == 1 &&
+        run_.measured.size() == 1)
+      add(finding_of_latency(run_));
     add_remarks();
     // That a store lost nothing is no comfort beside what a monitor found.
     if (std::ranges::count(findings_of_monitors(run_), Tone::bad, &Finding::tone) == 0)
@@ -54,14 +61,16 @@ class RunFindings {
          {finding_of_latency(run_), finding_of_bottleneck(run_, episodes_), finding_of_ratio(run_)})
       add(each, is_disturbed);
     if (episodes_told_.empty()) add(finding_of_slowest_hop(run_), is_disturbed);
-    for (const RunHarm& each : harms_) tell(each);
+    for (const RunHarm& each : harms_) {
+      if (each.is_trifle) tell(each);
+    }
     add(finding_of_consistency(run_, stale_), true);
     for (const Finding& each : findings_of_monitors(run_)) add(each, is_disturbed);
     const std::size_t shown = found_.size();
     for (const Episode& each : run_.diagnosis.episodes) {
       if (!each.is(SymptomKind::staleness)) add_episode(each);
     }
-    for (const auto& each : {finding_of_aborts(run_, 0.001), finding_of_cost(run_)}) add(each);
+    for (const auto& each : {finding_of_aborts(run_), finding_of_cost(run_)}) add(each);
     for (std::size_t i = shown; i < found_.size(); ++i) found_[i].is_detail = true;
     return arranged();
   }
@@ -83,7 +92,7 @@ class RunFindings {
     } else if (harm.episode != nullptr) {
       add_episode(*harm.episode);
     } else if (metric == "aborts") {
-      add(finding_of_aborts(run_, 0.001));
+      add(finding_of_aborts(run_));
     } else if (metric == "availability") {
       add(finding_of_availability(run_, episodes_));
     } else if (harm.group == HarmClass::slowness) {

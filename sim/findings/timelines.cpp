@@ -96,10 +96,9 @@ void add_trends(const ComparedRuns& runs, std::vector<Timeline>& timelines) {
       const bool has_course = each.group != summary::HarmClass::loss && each.harm != "checks" &&
                               each.cause.reason != "monitor";
       // What was about as bad before a fault shows nothing of that fault.
-      summary::MetricRef usual = each.quantity;
-      usual.phase = "before";
+
       const bool is_usual = each.group == summary::HarmClass::wrong_answers &&
-                            usual.value_in(run.summary) > each.value / 1.5;
+                            each.quantity.before().value_in(run.summary) > each.value / 1.5;
       if (has_course && !is_usual && !each.is_trifle && (!worst || each.group < worst->group))
         worst = each;
     }

@@ -81,8 +81,8 @@ Findings remarks_of_run(const Summary& run);
 std::optional<Finding> finding_of_availability(const Summary& run, const Episodes& episodes);
 Finding finding_of_slowness(const Summary& run, const summary::RunHarm& harm);
 std::optional<Finding> finding_of_bottleneck(const Summary& run, const Episodes& episodes);
-/// Of the workload in which conflicts aborted the largest share, if that is at least `min_share`.
-std::optional<Finding> finding_of_aborts(const Summary& run, double min_share);
+/// Of the workload in which conflicts aborted the largest share, if that is at least 0.1 %.
+std::optional<Finding> finding_of_aborts(const Summary& run);
 std::optional<Finding> finding_of_latency(const Summary& run);
 /// The largest part of the p99, where there is more than one service on the way or a queue.
 std::optional<Finding> finding_of_slowest_hop(const Summary& run);

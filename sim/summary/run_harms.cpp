@@ -135,7 +135,7 @@ class HarmList {
     if (!is_outage || !is_most) return;
     harm.quantity = {workload.name, "outage.longest"};
     harm.name = harm_name(harm.harm = harm.quantity.path, workload.name);
-    harm.value = outage.length;
+    harm.value = episode.symptom.outage > 0 ? episode.symptom.outage : outage.length;
   }
 
   /// These have no episode: aborts, degraded answers, and the failures of old results.
@@ -269,8 +269,7 @@ class HarmList {
           (risen->kind.empty() ? phase : phase.kinds[risen->kind]).served() < 0.25 ||
           has_harm(HarmClass::slowness, workload.name))
         continue;
-      MetricRef usual = *risen;
-      usual.phase = "before";
+      const MetricRef usual = risen->before();
       if (run_.loses_nodes() && risen->value_in(run_) - usual.value_in(run_) < 0.005) continue;
       add(HarmClass::slowness, *risen, latency_cause(run_, *risen, run_, usual));
     }

@@ -28,6 +28,8 @@ struct MetricRef {
   /// "availability" gives the share that was not served. A service that the run lacks counts zero.
   Measured value_in(const Summary& run) const;
   const Requests& requests_in(const Summary& run) const;
+  /// Returns the same metric before the first fault.
+  MetricRef before() const { return {of, path, "before", kind}; }
 };
 
 /// When a harm occurred, and whom it hit. An empty list stands for all.

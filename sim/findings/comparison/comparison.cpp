@@ -143,14 +143,18 @@ class Sentences {
  public:
   Sentences(const ComparedRuns& runs, const Quantities& quantities)
       : runs_(runs), quantities_(quantities) {
-    // Harms keep their order. Of the rest, the largest difference is named, or else the median.
+    // Harms keep their order. Of the rest, the largest difference is named, with more weight for
+    // the time of a fault and for medians.
     for (const Quantity& each : quantities) {
       if (!each.subject.empty() && !is_outweighed(each.subject)) named_.push_back(&each);
     }
     cold_sort(named_, std::greater{}, [](const Quantity* each) {
-      const double bonus =
-          each->chart == "metrics" || each->id == "capacity" ? 0.1 : (each->always_shown ? 1.5 : 1);
-      return each->is_harm ? INFINITY : bonus * std::log(each->spread());
+      const double bonus = each->chart == "metrics" || each->id == "capacity" ? 0.1
+                           : each->subject == "slowness"                      ? 2
+                                                         : (each->always_shown ? 1.5 : 1);
+      const bool keeps_order = each->is_harm && each->subject != "slowness";
+      return std::tuple(each->is_harm, each->id != "checks",
+                        keeps_order ? INFINITY : bonus * std::log(each->spread()));
     });
   }
 
@@ -224,10 +228,21 @@ class Sentences {
            !(each.values[run] == 0 ? each.says.none : each.says.better).empty();
   }
 
+  bool is_shared(const Quantity& each) const {
+    const auto suffers = [&](const auto& own) {
+      return !own.second.is_trifle && each.values[own.first] > each.min_gap;
+    };
+    // Runs may be equally slow in one percentile, and differ in another.
+    return each.undecided.empty() &&
+           !(each.subject == "slowness" ? each.differs() : differs(each.subject)) &&
+           std::cmp_equal(std::ranges::count_if(each.harms, suffers), runs_.size());
+  }
+
   /// A run's own harm is its price, even if another run's is worse.
   bool is_price(const Quantity& each, std::size_t run) const {
     if (each.harms.contains(run) && !each.worse.contains(run))
-      return differs(each.subject) && !is_gain(each, run) && each.values[run] > each.min_gap;
+      return differs(each.subject) && !is_shared(each) && !is_gain(each, run) &&
+             each.values[run] > each.min_gap;
     // A run that fails requests has that as its harm, and not the latency of the others.
     const bool is_fair =
         each.harms.empty() && (each.chart != "latency" || !each.says.better.empty());
@@ -318,7 +333,8 @@ class Sentences {
     for (const std::size_t run : side) facts.runs.push_back(runs_[run].name);
     // A cause follows what it explains, which may be the smaller harm of the better side.
     const auto lesser = std::ranges::find_if(gains, [&](const Quantity* each) {
-      return each->harms.contains(side[0]) && each->chart != "latency";
+      return each->harms.contains(side[0]) && each->chart != "latency" &&
+             each->values[side[0]] > each->min_gap;
     });
     if (lesser != gains.end() && (prices.empty() || !prices[0]->harms.contains(side[0]))) {
       std::iter_swap(lesser, gains.end() - 1);
@@ -351,7 +367,9 @@ class Sentences {
         found.caveats += own;
     }
     found.chart = (prices.empty() ? gains : prices)[0]->chart;
-    if (prices.empty() && gains[0]->id == "capacity") found.caveats += capacity_text(*gains[0]);
+    if (const auto more = std::ranges::find(gains, "capacity", &Quantity::id);
+        prices.empty() && more != gains.end())
+      found.caveats += capacity_text(**more);
   }
 
   /// A projection is no price, so the run that has more capacity tells what limits another.
@@ -368,12 +386,7 @@ class Sentences {
   Items shared_harms() const {
     Items found;
     for (const Quantity* each : named_) {
-      const auto suffers = [&](const auto& own) {
-        return !own.second.is_trifle && each->values[own.first] > each->min_gap;
-      };
-      if (found.size() < 2 && each->undecided.empty() && !differs(each->subject) &&
-          std::cmp_equal(std::ranges::count_if(each->harms, suffers), runs_.size()))
-        found.push_back(each);
+      if (found.size() < 2 && is_shared(*each)) found.push_back(each);
     }
     return found;
   }

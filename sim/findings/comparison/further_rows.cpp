@@ -92,7 +92,7 @@ class FurtherRows {
   /// A latency of another time than the usual one is news if it rose, or if no other one differs.
   bool is_news(const MetricRef& latency, const std::string& usual) const {
     if (latency.phase == usual) return latency.path != "latency.p50";
-    const MetricRef before{latency.of, latency.path, usual};
+    const MetricRef before{latency.of, latency.path, usual, latency.kind};
     const auto rose = [&](const Summary& run) {
       return latency.value_in(run) > 1.5 * before.value_in(run);
     };
@@ -117,6 +117,11 @@ class FurtherRows {
     }
     const std::string slowest =
         worst_phase(runs_, name, [](const Requests& each) { return each.latency.mean; });
+    for (const std::string& kind : by_kind&& slowest != usual ? Names{"get", "put"} : Names()) {
+      const MetricRef metric{name, "latency.p50", slowest, kind};
+      const Quantity each = latency_quantity(runs_, metric);
+      if (!each.says.better.empty() && is_news(metric, usual)) offer(each, "slowness of " + name);
+    }
     for (const std::string& phase : {usual, slowest, std::string("all")}) {
       for (const std::string statistic : {"p99", "p90", "mean", "p50"}) {
         const MetricRef metric{name, "latency." + statistic, phase};

@@ -34,6 +34,10 @@ class HarmRows {
       if ((harm.is_trifle && harm.group != HarmClass::wrong_answers) || harm.harm == "checks" ||
           (runs_[run].summary.workloads.contains(of) && any_run(runs_, lacks_it)))
         continue;
+      // A brief episode may leave the percentiles of its phase as they were.
+      if (harm.group == HarmClass::slowness && harm.quantity.phase != "before" &&
+          harm.value < 1.2 * harm.quantity.before().value_in(runs_[run].summary))
+        continue;
       if (find(harm.quantity) == nullptr) add(harm, runs_[run].summary);
       if (told.emplace(run, subject_of(harm)).second || harm.group == HarmClass::loss)
         find(harm.quantity)->harms.emplace(run, harm);
@@ -76,7 +80,7 @@ class HarmRows {
         row.noise = [metric](const Summary& of) { return 1 / std::sqrt(metric.value_in(of)); };
       return row;
     };
-    if (subject_of(harm).starts_with("availability")) {
+    if (path == "availability" || path == "outage.longest") {
       add_failures(harm);
     } else if (harm.group == HarmClass::slowness) {
       const auto lacks_phase = [&](const Summary& of) {

@@ -98,16 +98,22 @@ const BlockedAttempt* decisive_attempt(const ChargeLedger& ledger, const Operati
 class PoolHolders {
  public:
   PoolHolders(const Run& run, const Episode& episode) : run_(run) {
-    const auto add = [this](std::size_t service, const BlockedAttempt& attempt) {
-      Attempts& own = by_service_[service];
+    const auto add = [](Attempts& own, const BlockedAttempt& attempt) {
       if (own.empty() || attempt.to > own.back()->to) own.push_back(&attempt);
     };
     for (const BlockedAttempt& each : run.blocked_attempts()) {
       if (each.to == each.from || (each.is_misdirected && !counts(run, episode, each)) ||
           is_side_effect(run, episode, each.obstacle))
         continue;
-      add(run.recorder().service_of(each.is_misdirected ? each.silent : each.peer), each);
-      if (each.parent != RequestSpan::root) add(run.request_spans()[each.parent].service, each);
+      const std::size_t callee =
+          run.recorder().service_of(each.is_misdirected ? each.silent : each.peer);
+      add(towards_[callee], each);
+      // A request to a silent node holds no place at the other nodes.
+      if (!each.is_misdirected) add(within_[callee], each);
+      if (each.parent == RequestSpan::root) continue;
+      const std::size_t caller = run.request_spans()[each.parent].service;
+      add(towards_[caller], each);
+      add(within_[caller], each);
     }
     // A store holds a request after its caller has given up.
     for (const RequestSpan& span : run.request_spans()) {
@@ -117,14 +123,19 @@ class PoolHolders {
     }
   }
 
-  /// One that held the pool at which a request failed or waited longest.
+  /// One that held the pool at which a request failed or waited longest, or that kept its breaker
+  /// open.
   std::optional<BlockedAttempt> ahead_of(const ChargeLedger::Failure& failure, Time at) {
-    const std::optional<ResourceKey> pool = failure.pool();
+    const bool is_guard = failure.verdict && failure.verdict->is_of_resource() &&
+                          failure.verdict->resource.kind->type == resources::guard;
+    const std::optional<ResourceKey> pool = is_guard ? failure.verdict->resource : failure.pool();
     if (!pool) return {};
     const OwnerId service = pool->to != no_owner ? pool->to : pool->of;
-    const Attempts& all = by_service_[service];
+    const Attempts& all = (pool->to != no_owner ? towards_ : within_)[service];
     const auto next = std::ranges::upper_bound(all, at, {}, &BlockedAttempt::from);
-    if (next == all.begin() || at > std::max(next[-1]->to, held_[service])) return {};
+    if (next == all.begin()) return {};
+    // A breaker is right to stay open if its next probe is blocked too.
+    if (is_guard ? next == all.end() : at > std::max(next[-1]->to, held_[service])) return {};
     return as_of(*next[-1], at);
   }
 
@@ -157,7 +168,9 @@ class PoolHolders {
 
   const Run& run_;
   std::map<OwnerId, Reigns> reigns_;
-  std::map<std::size_t, Attempts> by_service_;  ///< ascending by start and by end
+  /// These hold places in the pools towards a service, and in its own. They ascend by start and by
+  /// end.
+  std::map<std::size_t, Attempts> towards_, within_;
   std::map<std::size_t, Time> held_;
 };
 

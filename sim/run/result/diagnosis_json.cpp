@@ -351,8 +351,13 @@ class DiagnosisWriter {
                       written["delay"]["of"].get<std::string>()),
           pool["settings"].empty() ? "" : pool["settings"][0]["name"].get<std::string>());
     } else if (of.delay) {
-      add(of.causes.by_delay, "delay", written["delay"]["of"],
-          "requests failed or were held up at " + written["delay"]["of"].get<std::string>(), "");
+      const std::string owner = written["delay"]["of"];
+      add(of.causes.by_delay, "delay", owner,
+          of.delay->charge.kind == Charge::Kind::refusal
+              ? fmt::format("the {} of {} refused the requests",
+                            written["delay"]["noun"].get<std::string>(), owner)
+              : "requests failed or were held up at " + owner,
+          "");
     }
     cold_sort(list, std::greater{},
               [](const Json& each) { return each["affected"].get<std::uint64_t>(); });

@@ -24,15 +24,16 @@ bool has_utf8_locale() {
   return false;
 }
 
-/// Only what is nearly all or nearly nothing gets the highest or the lowest bar.
-std::string bars_of(const Shares& shares, std::size_t width) {
+/// Only what is nearly all or nearly nothing gets the highest or the lowest bar. A column
+/// shows the worst of its steps, which in a trend is the highest.
+std::string bars_of(const Shares& shares, std::size_t width, bool is_trend) {
   constexpr std::array blocks{"▁", "▂", "▃", "▄", "▅", "▆", "▇", "█"};
   constexpr std::array ascii{"_", ".", ".", "-", "-", "=", "=", "#"};
   std::string text;
   for (std::size_t column = 0; column < width; ++column) {
     double share = NAN;
     for (auto i = column * shares.size() / width; i < (column + 1) * shares.size() / width; ++i)
-      share = std::fmin(share, shares[i]);
+      share = is_trend ? std::fmax(share, shares[i]) : std::fmin(share, shares[i]);
     const double level = share > 0.985 ? 7 : (share > 0.015 ? 1 + 6 * share : 0);
     text += std::isnan(share)
                 ? " "
@@ -76,8 +77,8 @@ std::string bar_chart(const findings::Table& bars, std::size_t indent, std::size
   for (std::size_t i = 0; i < row.cells.size(); ++i) {
     const auto length = static_cast<std::size_t>(
         std::ceil(row.cells[i].value.value_or(0) / largest * static_cast<double>(width)));
-    text += fmt::format("{:{}}{} {}\n", bars.columns[i], indent, bars_of(Shares(length, 1), length),
-                        row.cells[i].text);
+    text += fmt::format("{:{}}{} {}\n", bars.columns[i], indent,
+                        bars_of(Shares(length, 1), length, false), row.cells[i].text);
   }
   return text + "\n";
 }
@@ -126,7 +127,7 @@ std::string picture_text(const findings::Page& page) {
            (peaks[0].empty() ? "share of requests served" : runs[0].trend->title) + "\n";
   for (std::size_t i = 0; i < runs.size(); ++i) {
     for (const auto& [label, shares] : runs[i].lines) {
-      text += fmt::format("{:{}}{}", label, indent, bars_of(shares, width));
+      text += fmt::format("{:{}}{}", label, indent, bars_of(shares, width, !peaks[0].empty()));
       text.replace(text.find_last_not_of(' ') + 1, width + indent, peaks[i] + "\n");
     }
     const std::string marks = marks_of(runs[i], width);
