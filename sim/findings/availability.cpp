@@ -216,9 +216,9 @@ std::optional<Finding> finding_of_availability(const Summary& run, const Episode
       ranking(run.workloads, [](const Workload& each) { return 1 - each.worst_phase().served(); });
   if (failing.empty()) return std::nullopt;
   const auto covers = [](const Episode* each) {
-    return each->is(SymptomKind::errors)
-               ? each->trigger.kind != "start"
-               : each->is(SymptomKind::latency) && !each->trigger.fault.empty();
+    return each->trigger.kind != "start" &&
+           (each->is(SymptomKind::errors) ||
+            (each->is(SymptomKind::latency) && !each->trigger.kind.empty()));
   };
   if (std::ranges::any_of(episodes, covers)) {
     const auto [slowed, rise] = median_rise(run);

@@ -17,7 +17,10 @@ std::string episode_cause_text(const summary::Cause& cause, const Episode& episo
                                                      more->text, more->of, times)
                                        : "");
   if (!cause.text.empty() && cause.reason != "unknown")
-    return (cause.share < 0.5 ? "in part, " : "") + with_setting(cause);
+    return with_setting(cause) +
+           (cause.share < 0.7
+                ? ", for " + wording::whole_percent(cause.share) + " of the affected requests"
+                : "");
   if (std::string own = findings_of_episode(episode, false)[0].cause;
       cause.reason == "delay" && !own.empty())
     return own.starts_with("They ") ? own.replace(0, 4, "The affected requests") : own;

@@ -246,7 +246,7 @@ class HarmList {
     const bool is_echo = std::ranges::any_of(all_, [&](const RunHarm& each) {
       return each.group == HarmClass::failures && each.episode != nullptr &&
              each.episode->trigger.fault == episode.trigger.fault &&
-             each.episode->symptom.affected >= 10;
+             (each.episode->symptom.affected >= 10 || each.episode->symptom.outage > 0);
     });
     if (is_echo || is_minor_slowness(episode, run_)) return;
     // An episode moves no percentile that lies below all its requests.
@@ -264,9 +264,9 @@ class HarmList {
       if (!risen && phase.ok >= 500 && !has_harm(HarmClass::failures, workload.name) &&
           phase.latency.p99 > tail_rise * workload.before().latency.p99)
         risen = doubled(workload, phase.name, {"p90", "p99"});
-      // The few requests that are served in an outage say nothing about latency.
+      // Beside many failures, latency is only their echo.
       if (!risen || !is_during_or_after_fault(phase.name) ||
-          (risen->kind.empty() ? phase : phase.kinds[risen->kind]).served() < 0.25 ||
+          (risen->kind.empty() ? phase : phase.kinds[risen->kind]).served() < 0.9 ||
           has_harm(HarmClass::slowness, workload.name))
         continue;
       const MetricRef usual = risen->before();

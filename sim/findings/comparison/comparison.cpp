@@ -359,7 +359,7 @@ class Sentences {
     Finding& found = found_.emplace_back(finding(facts));
     if (prices.size() > 1 && runs_.size() == 2 && !prices[1]->says.because.empty()) {
       if (const std::string why = cause(*prices[1], side[0]);
-          !why.empty() && !why.starts_with("in part") && causes_.insert(why).second)
+          !why.empty() && causes_.insert(why).second)
         found.caveats = prices[1]->says.because + as_clause(why) + ".";
     }
     for (const std::size_t run : side) {

@@ -72,7 +72,7 @@ class Order(ProgramCase):
 
     def test_a_request_to_a_dead_node_fills_no_pool_of_the_others(self):
         # The only pooler is in the lost zone. Only a third of the requests go to the dead app.
-        result = run("app+pgbouncer+postgres --crash zone@3s+10s --duration 15s")
+        result = run("app+pgbouncer+postgres --crash zone@3s+30s --duration 35s")
         self.assertIn("pgbouncer/0", suffered(result)[0]["cause"]["text"])
 
 
