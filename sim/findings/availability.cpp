@@ -150,7 +150,7 @@ std::pair<const Workload*, std::optional<MedianRise>> median_rise(const Summary&
 
 /// Whether all that happened were flushes, and changes that name no service.
 bool only_shifts_load(const Summary& run) {
-  return std::ranges::all_of(run.faults, [](const summary::Fault& each) {
+  return !run.faults.empty() && std::ranges::all_of(run.faults, [](const summary::Fault& each) {
     return each.kind == "flush" || (each.kind == "change" && each.first_target().empty());
   });
 }
@@ -175,6 +175,8 @@ std::optional<Finding> unharmed(const Summary& run, const Episodes& episodes,
   const auto [slowed, rise] = median_rise(run);
   const Workload& workload = rise ? *slowed : worst;
   const bool is_shift = only_shifts_load(run);
+  // The results of the first release list no faults.
+  const summary::Fault last = run.faults.empty() ? summary::Fault() : run.faults.back();
   const auto strain = [=](const Requests& each) {
     return is_shift ? each.goodput : each.latency.p99;
   };
@@ -196,11 +198,10 @@ std::optional<Finding> unharmed(const Summary& run, const Episodes& episodes,
       facts.p99_to = phase->latency.p99;
     }
     if (is_shift) add_load_shift(run, facts);
-    if (run.loses_nodes() ||
-        (!is_shift && !rise && !facts.p99_to.known() && run.faults[0].kind == "link"))
+    if (run.loses_nodes() || (!is_shift && !rise && !facts.p99_to.known() && last.kind == "link"))
       facts.waits_for = run.services[workload.target].waits_for;
     Finding found = finding(facts, workload.name);
-    const std::string fault = faults.empty() ? run.faults.back().label : faults[0];
+    const std::string fault = faults.empty() ? last.label : faults[0];
     if (std::ranges::none_of(episodes,
                              [&](const Episode* each) { return each->trigger.fault == fault; }))
       found.caveats = fault_assumptions(run, fault, false);

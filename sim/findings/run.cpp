@@ -84,11 +84,10 @@ class RunFindings {
       }
     } else if (harm.group == HarmClass::loss) {
       add(finding_of_losses(run_));
-    } else if (metric == "missed_own_writes") {
-      add(finding_of_own_writes(run_, stale_));
     } else if (harm.group == HarmClass::wrong_answers) {
-      add(finding_of_consistency(run_, stale_),
-          std::ranges::count(found_, "own_writes", &Finding::id) > 0);
+      const auto own_writes = finding_of_own_writes(run_, stale_);
+      add(own_writes);
+      add(finding_of_consistency(run_, stale_), own_writes && own_writes->tone == Tone::bad);
     } else if (harm.episode != nullptr) {
       add_episode(*harm.episode);
     } else if (metric == "aborts") {

@@ -264,9 +264,9 @@ class HarmList {
       if (!risen && phase.ok >= 500 && !has_harm(HarmClass::failures, workload.name) &&
           phase.latency.p99 > tail_rise * workload.before().latency.p99)
         risen = doubled(workload, phase.name, {"p90", "p99"});
-      // Beside many failures, latency is only their echo.
+      // The few requests that are served in an outage say nothing about latency.
       if (!risen || !is_during_or_after_fault(phase.name) ||
-          (risen->kind.empty() ? phase : phase.kinds[risen->kind]).served() < 0.9 ||
+          (risen->kind.empty() ? phase : phase.kinds[risen->kind]).served() < 0.25 ||
           has_harm(HarmClass::slowness, workload.name))
         continue;
       const MetricRef usual = risen->before();

@@ -210,7 +210,7 @@ class Stores(unittest.TestCase):
             index = {"preset": "elasticsearch", "nodes": 1, "search_work": "10ms", **settings}
             searches = constant(1000, mix={"scan": 1}, timeout="60s")
             return printed(design({"s": index}, searches, "2s"))
-        self.assertRegex(text(), r"bottleneck is s: .* Caveat: s rejected searches")
+        self.assertRegex(text(), r"Caveat: s rejected searches.* bottleneck is s: ")
         self.assertNotIn("Caveat:", text(search_queue=500))
 
     def test_a_hit_ratio_names_the_assumed_size_of_an_edge(self):

@@ -223,8 +223,14 @@ class Sentences {
         own.services.contains(each.metric.of) || own.workloads.contains(each.metric.of);
     const bool is_behind =
         each.harms.contains(run) && each.harms.at(run).group == summary::HarmClass::backlog;
-    return each.differs() && each.values[run].known() && !is_behind && !each.worse.contains(run) &&
-           !each.undecided.contains(run) && (each.metric.of.empty() || has_part) &&
+    // What a run refuses cannot pile up behind it.
+    const bool refuses_more = each.is_harm && each.chart == "metrics" &&
+                              std::ranges::any_of(named_, [&](const Quantity* other) {
+                                return other->chart == "availability" && other->worse.contains(run);
+                              });
+    return each.differs() && each.values[run].known() && !is_behind && !refuses_more &&
+           !each.worse.contains(run) && !each.undecided.contains(run) &&
+           (each.metric.of.empty() || has_part) &&
            !(each.values[run] == 0 ? each.says.none : each.says.better).empty();
   }
 
@@ -336,7 +342,8 @@ class Sentences {
       return each->harms.contains(side[0]) && each->chart != "latency" &&
              each->values[side[0]] > each->min_gap;
     });
-    if (lesser != gains.end() && (prices.empty() || !prices[0]->harms.contains(side[0]))) {
+    if (lesser != gains.end() &&
+        (prices.empty() || !prices[0]->harms.contains(side[0]) || prices[0]->chart == "latency")) {
       std::iter_swap(lesser, gains.end() - 1);
       facts.cause = cause(*gains.back(), side);
       prices.clear();

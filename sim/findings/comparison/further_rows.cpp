@@ -111,13 +111,16 @@ class FurtherRows {
       return kinds.size() != 2 || !kinds.contains("get") || !kinds.contains("put");
     });
     for (const std::string& kind : by_kind ? Names{"get", "put"} : Names{""}) {
-      Quantity median = latency_quantity(runs_, {name, "latency.p50", usual, kind});
-      median.always_shown = true;
-      keep(median);
+      Quantity each = latency_quantity(runs_, {name, "latency.p50", usual, kind});
+      each.always_shown = true;
+      keep(each);
     }
     const std::string slowest =
         worst_phase(runs_, name, [](const Requests& each) { return each.latency.mean; });
-    for (const std::string& kind : by_kind&& slowest != usual ? Names{"get", "put"} : Names()) {
+    // One kind of request may differ where the median of all does not.
+    Quantity median = latency_quantity(runs_, {name, "latency.p50", slowest});
+    median.measure(runs_);
+    for (const std::string& kind : (by_kind && !median.differs()) ? Names{"get", "put"} : Names()) {
       const MetricRef metric{name, "latency.p50", slowest, kind};
       const Quantity each = latency_quantity(runs_, metric);
       if (!each.says.better.empty() && is_news(metric, usual)) offer(each, "slowness of " + name);
@@ -126,7 +129,8 @@ class FurtherRows {
       for (const std::string statistic : {"p99", "p90", "mean", "p50"}) {
         const MetricRef metric{name, "latency." + statistic, phase};
         const Quantity each = latency_quantity(runs_, metric);
-        if (!each.says.better.empty() && is_news(metric, usual))
+        if ((!each.says.better.empty() || (phase == usual && statistic == "p99")) &&
+            is_news(metric, usual))
           offer(each, (phase == usual ? "latency of " : "slowness of ") + name);
       }
     }

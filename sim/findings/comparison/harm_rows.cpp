@@ -116,6 +116,10 @@ class HarmRows {
                                 "fraction", "staleness",
                                 {"had no stale read" + whose, "had fewer stale reads ({})",
                                  "had {} stale reads" + whose});
+      if (!any_run(runs_, [&](const Summary& of) {
+            return of.workloads[metric.of].all().stale_reads == 0;
+          }))
+        row.says.none = "had fewer stale reads" + whose;
       row.noise = [metric](const Summary& of) {
         return 1 / std::sqrt(metric.requests_in(of).stale_reads);
       };

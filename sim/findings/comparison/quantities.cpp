@@ -133,7 +133,8 @@ Quantity latency_quantity(const ComparedRuns& runs, const summary::MetricRef& me
   found.title += " (successes only)";
   // A run that fails its slow requests only looks fast, unless the others fail as many. The tail
   // beside many failures is their echo.
-  if (least < 0.25 || least < most - 0.05 || (tail < 0.5 && least < 1 - tail))
+  if (least < 0.25 || least < most - 0.05 ||
+      (statistic != "p50" && least < 1 - std::min(tail, 0.1)))
     found.says.better.clear();
   return found;
 }

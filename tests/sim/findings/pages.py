@@ -68,8 +68,10 @@ class Pages(ProgramCase):
     def test_a_side_that_fails_most_requests_has_no_shorter_outage(self):
         # With either setting, the producers that are cut off reach only one of three leaders.
         _, found = shown("compare kafka:acks=1 kafka:acks=all --partition minority --load 30/s")
-        prices = [each["metric"] for each in Findings(found).every("trade_off")[1]["prices"]]
-        self.assertEqual(prices[0], "availability during the partition")
+        gains = [each["metric"] for side in Findings(found).every("trade_off")
+                 for each in side.get("gains", [])]
+        self.assertIn("availability during the partition", gains)
+        self.assertNotIn("longest outage", gains)
 
     def test_a_read_quorum_of_one_explains_no_slower_read(self):
         screen, _ = shown("compare cassandra zookeeper --regions 3 --load 90/s --duration 5s")
@@ -79,7 +81,8 @@ class Pages(ProgramCase):
     def test_a_failover_that_is_longer_by_chance_is_not_blamed_on_the_setting(self):
         # Over seeds, either write concern leaves the majority without a primary for 11 or 21 s.
         screen, _ = shown("compare mongodb:w=1 mongodb:w=majority --partition minority")
-        self.assertRegex(screen, r"may be chance, as [^.]*\(catch_up_timeout\)")
+        self.assertIn("The length of a failover varies from run to run", screen)
+        self.assertNotRegex(screen, r"outage of [^.]*\.\d s[^.;]*\(acks\)")
 
     def test_a_risk_of_stale_reads_from_a_split_brain_has_its_cause(self):
         screen, _ = shown("compare postgres redis redis:read_from=followers --load 1/s"
@@ -96,7 +99,7 @@ class Pages(ProgramCase):
         screen, page = shown("compare app:retries=0+postgres app:retries=3+postgres"
                              " app:retries=3,retry_budget=0.1+postgres --change load=2x@10s+10s")
         self.assertEqual(page["findings"][0]["id"], "shared_harm")
-        self.assertRegex(screen, r"with 1\.\d times as many requests")
+        self.assertRegex(screen, r"retries by app multiplied the load on db by [23]\.\d")
         self.assertIn("retries=0 █", screen)
 
     def test_the_middle_of_three_latencies_is_no_trade_off(self):

@@ -61,8 +61,8 @@ TEST_CASE(
                   {reported("c lost {lost}.", "bad"), reported("c cannot keep up.", "bad")})}});
   result["checks"]["none_lost of b"] = {{"verdict", "invalid"}, {"service", "b"}};
   CHECK(texts_of(findings::findings_of_run(read_summary(result))) ==
-        "c lost 1.\nb lost.\nb was slow.\nc cannot keep up.\na is fine.\n"
-        "Latency is 1.00 ms at the median and 100 ms at p99.\n");
+        "c lost 1.\nb lost.\nb was slow.\nc cannot keep up.\n"
+        "Latency is 1.00 ms at the median and 100 ms at p99.\na is fine.\n");
 }
 
 TEST_CASE("monitors: only a finding of all trials has their means") {
@@ -96,8 +96,8 @@ TEST_CASE("comparison: who lost how much, and what avoiding that costs") {
   CHECK(found.at(0).fields["prices"] ==
         Json::parse(R"([{"metric": "lost of a", "from": 70, "to": 70}])"));
   CHECK(found.at(1).fields["prices"] == Json::parse(R"([
-      {"metric": "delay of a", "from": 0.004, "to": 0.004},
-      {"metric": "p50 latency", "from": 0.003, "to": 0.003}])"));
+      {"metric": "p50 latency", "from": 0.003, "to": 0.003},
+      {"metric": "delay of a", "from": 0.004, "to": 0.004}])"));
   CHECK_FALSE(conclusion(0.002, 0.001).at(1).fields.contains("prices"));
 }
 

@@ -52,12 +52,12 @@ fits
 opening=$(grep -m1 -oP '^- \K.*' out)
 outage='f.trigger.kind === "crash" && f.trigger.what === "pg/primary" &&
   f.trigger.blame !== "untested" && f.symptom.outage >= 20 && f.symptom.outage < 30'
-finding postgres/findings.json first episode "$outage"
+finding postgres/findings.json any episode "$outage"
 never_says "P?/"
 never_says "lost updates"
 rm postgres/{findings.json,report.html}
 expect 0 report postgres
-finding postgres/findings.json first episode "$outage"
+finding postgres/findings.json any episode "$outage"
 grep -qF "${opening%% s. *}" postgres/report.html || complain "the report lacks: $opening"
 expect 0 run "$scenarios/systems/postgres.json" --trials 2 --verbose
 says "lost writes: 10"

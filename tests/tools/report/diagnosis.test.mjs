@@ -1,6 +1,6 @@
 // The report and the diagram draw the diagnosis, and decide nothing themselves.
 import assert from 'node:assert/strict';
-import {readFileSync} from 'node:fs';
+import {readdirSync, readFileSync} from 'node:fs';
 import test from 'node:test';
 
 import {architectureSection} from '../../../tools/report/architecture/index.mjs';
@@ -81,11 +81,19 @@ test('the name of a series tells its resource', () => {
 });
 
 test('every view lists declared metrics', () => {
-  const {views, workload, service} = JSON.parse(
+  const {views, workload, service, replicas} = JSON.parse(
     readFileSync(new URL('../../../tools/report/metrics.json', import.meta.url), 'utf8'),
   );
-  const undeclared = Object.values(views)
-    .flat()
-    .filter((path) => !(path in workload) && !(path in service));
+  // These two views also name metrics that models declare.
+  const {losses, for_people: forPeople, ...builtIn} = views;
+  const folder = new URL('../../../models/', import.meta.url).pathname;
+  const sources = readdirSync(folder, {recursive: true})
+    .filter((name) => /\.[ch]pp$/.test(name))
+    .map((name) => readFileSync(folder + name, 'utf8'))
+    .join();
+  const undeclared = [
+    ...Object.values(builtIn).flat(),
+    ...[...losses, ...forPeople].filter((path) => !(path in replicas || sources.includes(`"${path}"`))),
+  ].filter((path) => !(path in workload) && !(path in service));
   assert.deepEqual([...new Set(undeclared)], []);
 });

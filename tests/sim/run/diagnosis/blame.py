@@ -167,7 +167,7 @@ class Reasons(ProgramCase):
                                 {**crash(2, at="30s"), "for": "40s"},
                                 users={"produce": {}, "keys": {"count": 1000}},
                                 nodes=5, replication_factor=2, min_insync_replicas=1))
-        self.assertRegex(said, r"for up to 4[01]\.\d s.*\(unclean_election\)")
+        self.assertRegex(said, r"\(unclean_election\).*no live leader[^.]*for up to 4[01]\.\d s")
 
     def test_one_dead_shard_that_stops_the_others_is_named_alone(self):
         said = summary_of(store("redis-cluster", {"at": "10s", "crash": ["db.1/0", "db.1/1"]}))

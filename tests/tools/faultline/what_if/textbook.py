@@ -196,7 +196,8 @@ class Textbook(ProgramCase):
     def test_consumers_beyond_the_partitions_are_idle(self):
         screen = Screen("compare kafka:partitions=3+worker kafka:partitions=3+worker:nodes=6 "
                         "--load 5x")
-        self.near(screen["worker rate"], [WORKER_CAPACITY] * 2, 0.01)
+        # The last record of 33 s at 1,000 a second waits for all that the workers have not taken.
+        self.near(screen["lag of worker"], [33 * (1 - WORKER_CAPACITY / 1000)] * 2, 0.1)
         self.assertIn("on 3 of 6 nodes (partitions of kafka)", screen.text)
 
     def test_two_phase_commit_blocks_and_a_saga_shows_partial_states(self):
