@@ -78,6 +78,7 @@ function(faultline_tests group tier)
 endfunction()
 set(also_tested_fuzz faultline_fuzzed)
 set(also_tested_import faultline_import)
+set(also_tested_faultline command_line)
 
 set(FAULTLINE_TEST_FOLDERS . CACHE STRING "Build the unit tests of the folders that match this")
 file(GLOB_RECURSE sources CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} *_test.cpp)

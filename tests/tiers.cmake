@@ -32,6 +32,7 @@ set(sampled
     plugin/plugin.sh
     properties/agreement.py
     properties/chains.py
+    properties/one_name.py
     release/examples.sh
     release/plugin.sh
     release/release.sh

@@ -257,7 +257,10 @@ std::optional<Finding> finding_of_own_writes(const Summary& run, const Episodes&
     facts.source = (*own)->stale;
   const Service& target = run.services[workload.target];
   facts.risk = target.risks ? target.risk("missed_own_writes") : run.risk("missed_own_writes");
-  return finding(facts, workload.name);
+  Finding found = finding(facts, workload.name);
+  // These settings would let a read miss a write.
+  if (facts.missed == 0 && facts.risk.empty()) found.cause = waits_text(target.waits_for);
+  return found;
 }
 
 std::optional<Finding> finding_of_consistency(const Summary& run, const Episodes& stale) {

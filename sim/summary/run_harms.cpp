@@ -96,7 +96,8 @@ class HarmList {
                   symptom.sides.empty() ? symptom.regions : symptom.sides};
     harm.cause = cause_of(episode);
     const bool is_small =
-        symptom.affected < trifle_share * harm.quantity.requests_in(run_).operations &&
+        (symptom.affected < trifle_share * harm.quantity.requests_in(run_).operations ||
+         (symptom.affected < 3 && harm.group != HarmClass::backlog)) &&
         !(symptom.outage > 1);
     harm.is_trifle = episode.trigger.kind == "start" || (is_small && !starts_with_event(episode));
   }

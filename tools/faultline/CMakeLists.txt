@@ -1,5 +1,6 @@
 file(GLOB_RECURSE sources CONFIGURE_DEPENDS *.cpp)
 list(FILTER sources EXCLUDE REGEX "${FAULTLINE_OMITTED}")
+list(FILTER sources EXCLUDE REGEX "/entry\\.cpp$")
 add_library(command_line OBJECT ${sources})
 include(${CMAKE_SOURCE_DIR}/cmake/starters.cmake)
 faultline_compile_as(command_line cold)
@@ -18,7 +19,7 @@ get_property(cold GLOBAL PROPERTY FAULTLINE_COLD_LIBRARIES)
 list(REMOVE_ITEM hot ${cold})
 set(objects ${hot} ${cold})
 list(TRANSFORM objects REPLACE "(.+)" "$<TARGET_OBJECTS:\\1>")
-add_executable(faultline ${objects})
+add_executable(faultline ${objects} entry.cpp)
 target_link_libraries(faultline PRIVATE command_line)
 
 # What the program reads lies beside it as when installed: bin and share in one folder.

@@ -567,12 +567,13 @@ int run_guarded(int argc, char** argv) {
 }
 
 }  // namespace
-}  // namespace faultline
 
-int main(int argc, char** argv) {
-  faultline::watch_process_limits();
-  faultline::install_output_filter();
-  const int status = faultline::finish_output(faultline::run_guarded(argc, argv));
-  faultline::end_if_interrupted();
+int run_program(int argc, char** argv) {
+  watch_process_limits();
+  install_output_filter();
+  const int status = finish_output(run_guarded(argc, argv));
+  end_if_interrupted();
   return status;
 }
+
+}  // namespace faultline

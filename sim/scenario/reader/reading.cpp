@@ -530,11 +530,20 @@ ObjectReader::~ObjectReader() {
         near && !has_key(object_, *near)) {
       reading_.misspelt_keys.push_back({pointer_to(at_.pointer, key), *near, true});
     }
+    // The command line takes these short names.
+    const auto stands_for = [&, &typed = key](const std::string& name) {
+      return (typed == "R" && name == "read_quorum") || (typed == "W" && name == "write_quorum") ||
+             (is_one_of(typed, {"N", "RF", "replicas", "replication_factor"}) &&
+              is_one_of(name, {"replicas", "replication_factor"}));
+    };
+    const auto own = std::ranges::find_if(names, stands_for);
     reading_.problem_at_key(
         at_.pointer, key,
         meant && object_.contains(*meant)
             ? fmt::format(R"({} means "{}", which is also set (remove one))", describe(key), *meant)
-            : fmt::format("{} {} ({})", unknown_key_tag, describe(key), reading_.hint(key, names)));
+            : fmt::format(
+                  "{} {} ({})", unknown_key_tag, describe(key),
+                  own != names.end() ? "write " + describe(*own) : reading_.hint(key, names)));
   }
 }
 

@@ -49,9 +49,9 @@ Link link_with(const Part& part, const std::string& typed) {
     }
     return text;
   };
-  const std::string head = without_bare_values(without_settings(typed));
+  const std::string head = without_bare_values(split_word(typed).name);
   link.configuration = head.substr(std::min(head.size(), name_in(head).size() + 1));
-  for (const std::string& each : settings_in(typed))
+  for (const std::string& each : split_word(typed).settings)
     link.settings.push_back(without_bare_values(each));
   return link;
 }
@@ -86,28 +86,6 @@ bool may_follow(const Chain& chain, const Part& next) {
 }
 
 Part end_of_chain() { return {"", "end", nullptr, {}}; }
-
-/// Says why a chain makes no sense, or nothing if it does.
-std::string flaw_of(const Chain& chain) {
-  Chain before;
-  for (std::size_t i = 0; i < chain.size(); ++i) {
-    const std::string name = name_in(chain[i].typed);
-    if (chain[i].part["chains"] == false)
-      return fmt::format("{0} runs only by itself, or in the file that init {0} starts", name);
-    if (chain[i].part.role == "controller") {
-      if (!scaled_by(chain, i)) return name + " must stand beside the app or worker that it scales";
-      continue;
-    }
-    if (!may_follow(before, chain[i].part))
-      return before.empty() ? name + " cannot come first"
-                            : fmt::format("a request does not go from {} to {}",
-                                          name_in(before.back().typed), name);
-    before.push_back(chain[i]);
-  }
-  return may_follow(before, end_of_chain())
-             ? ""
-             : "something must follow " + name_in(before.back().typed);
-}
 
 /// Puts the parts into the usual order, adds those that are missing, and drops those that cannot
 /// follow.
@@ -178,32 +156,40 @@ void name_services(Chain& chain) {
 
 }  // namespace
 
-std::string without_settings(const std::string& word) {
-  const std::size_t equals = word.find('=');
-  const std::string name =
-      word.substr(0, equals == std::string::npos ? equals : word.find_last_of(":,", equals));
-  return name.ends_with(":default") ? name.substr(0, name.rfind(':')) : name;
+Word split_word(std::string text) {
+  const std::size_t equals = text.find('=');
+  Word word{text.substr(0, equals == std::string::npos ? equals : text.find_last_of(":,", equals))};
+  if (word.name.ends_with(":default")) word.name.resize(word.name.rfind(':'));
+  while (text.find('=', word.name.size()) != std::string::npos) {
+    const std::size_t mark = text.find_last_of(":,", text.rfind('='));
+    word.settings.insert(word.settings.begin(), text.substr(mark + 1));
+    text.resize(mark);
+  }
+  return word;
 }
 
-std::vector<std::string> settings_in(std::string word) {
-  std::vector<std::string> settings;
-  const std::size_t start = without_settings(word).size();
-  while (word.find('=', start) != std::string::npos) {
-    const std::size_t mark = word.find_last_of(":,", word.rfind('='));
-    settings.insert(settings.begin(), word.substr(mark + 1));
-    word.resize(mark);
+std::string flaw_of(const Chain& chain) {
+  Chain before;
+  for (std::size_t i = 0; i < chain.size(); ++i) {
+    const std::string name = name_in(chain[i].typed);
+    if (chain[i].part["chains"] == false)
+      return fmt::format("{0} runs only by itself, or in the file that init {0} starts", name);
+    if (chain[i].part.role == "controller") {
+      if (!scaled_by(chain, i)) return name + " must stand beside the app or worker that it scales";
+      continue;
+    }
+    if (!may_follow(before, chain[i].part))
+      return before.empty() ? name + " cannot come first"
+                            : fmt::format("a request does not go from {} to {}",
+                                          name_in(before.back().typed), name);
+    before.push_back(chain[i]);
   }
-  return settings;
+  return may_follow(before, end_of_chain())
+             ? ""
+             : "something must follow " + name_in(before.back().typed);
 }
 
 bool has_several_parts(const std::string& word) { return split_parts(word).size() > 1; }
-
-bool is_of_chain(const Json& scenario) {
-  const std::string name = string_at(scenario, {"name"});
-  const auto first = find_part(name_in(name));
-  return first && (has_several_parts(name) ||
-                   (first->role == "application" && member_at(scenario, {"services"}).size() == 1));
-}
 
 std::optional<Link> link_of(const std::string& word) {
   const auto part = find_part(name_in(word));

@@ -18,19 +18,21 @@ struct Link {
 };
 using Chain = std::vector<Link>;
 
-/// Returns "quorum:ap" for "quorum:ap,R=2,W=2".
-std::string without_settings(const std::string& word);
-/// Returns "R=2" and "W=2" for "quorum:R=2,W=2". A value may contain commas.
-std::vector<std::string> settings_in(std::string word);
+struct Word {
+  std::string name;
+  std::vector<std::string> settings{};
+};
+/// Splits "quorum:ap,R=2,W=2" into "quorum:ap" and its settings. A value may contain commas.
+Word split_word(std::string text);
 
 /// Whether the word has several parts. A "+" inside a value, as in "erasure_code=6+3", joins none.
 bool has_several_parts(const std::string& word);
 
-/// Whether a scenario is named after a chain of several parts, or is a lone app.
-bool is_of_chain(const Json& scenario);
-
 /// Reads one part with its settings. There is no link if the word names no part.
 std::optional<Link> link_of(const std::string& word);
+
+/// Says why a chain makes no sense, or nothing if it does.
+std::string flaw_of(const Chain& chain);
 
 /// The chain that a word stands for, which is empty for a lone store, an example or an unknown
 /// name. A lone part that is compared `beside_chain` is a chain too. Throws BadInput.

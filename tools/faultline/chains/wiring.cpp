@@ -94,8 +94,15 @@ class Wiring {
   }
 
   void add_steps(std::size_t app) const {
+    // What was wired before stays, unless a setting says otherwise.
+    const Json old = service(app).value("endpoints", Json::object());
     Json endpoints = path_[app].part["service"]["endpoints"];
-    for (Json& steps : endpoints) steps[0]["work"] = service(app).value("work", steps[0]["work"]);
+    for (const auto& [kind, steps] : endpoints.items()) {
+      const Json::json_pointer work("/" + kind + "/0/work");
+      steps[0]["work"] =
+          service(app).value("work", old.contains(work) ? old[work] : steps[0]["work"]);
+    }
+    const auto had = [&](const char* step) { return old.contains(Json::json_pointer(step)); };
     service(app).erase("work");
     if (role(app + 1) == "end" &&
         (service(app).contains("retry_attempts") || service(app).contains("breaker_failures")))
@@ -115,8 +122,8 @@ class Wiring {
     if (is_aside(cache)) {
       Json& read = endpoints["get"].back();
       read = {{"get", name(cache)}, {"on_miss", Json::array({read, {{"put", name(cache)}}})}};
-      if (take_switch(cache, "coalesce", false)) read["coalesce"] = true;
-      if (take_switch(cache, "invalidates", true))
+      if (take_switch(cache, "coalesce", had("/get/1/coalesce"))) read["coalesce"] = true;
+      if (take_switch(cache, "invalidates", had("/put/2/delete") || !had("/get/1/on_miss")))
         endpoints["put"].push_back({{"delete", name(cache)}});
     }
     service(app)["endpoints"] = endpoints;
@@ -179,10 +186,48 @@ Json scenario_of(const Chain& chain, const Chain& compared, std::vector<std::str
   return scenario;
 }
 
+Chain chain_in(const Json& scenario) {
+  Chain chain;
+  const Json& services = member_at(scenario, {"services"});
+  for (const auto& [name, service] : services.items()) {
+    const auto part = part_of(service);
+    if (!part || !service.is_object()) return {};
+    chain.push_back({part->role == "application" ? find_part("app").value_or(*part) : *part, name});
+  }
+  if (chain.empty() || !flaw_of(chain).empty() ||
+      (chain.size() == 1 && chain[0].part.role != "application"))
+    return {};
+  try {
+    return wired(chain, services) == services ? chain : Chain();
+  } catch (const BadValue&) {
+    return {};
+  }
+}
+
+Json rewiring_for(const Json& scenario, const Json& assignments) {
+  const Chain chain = chain_in(scenario);
+  if (chain.empty()) return assignments;
+  Json edited = scenario;
+  for (const auto& [pointer, value] : assignments.items()) {
+    if (!pointer.starts_with("/services/") || std::ranges::count(pointer, '/') != 3)
+      return assignments;
+    edited[Json::json_pointer(pointer)] = value;
+  }
+  const Json after = wired(chain, edited["services"]);
+  if (after == edited["services"]) return assignments;
+  Json all = Json::object();
+  for (const auto& [name, service] : after.items()) {
+    for (const auto& [key, value] : service.items()) {
+      if (value != member_at(scenario, {"services", name, key}))
+        all[pointer_to(pointer_to("/services", name), key)] = value;
+    }
+  }
+  return all;
+}
+
 bool decides_wiring(const Json& scenario, const std::string& pointer) {
   const auto steps = steps_of(pointer).value_or(std::vector<std::string>());
-  if (steps.size() != 3 || steps[0] != "services") return false;
-  if (!is_of_chain(scenario)) return false;
+  if (steps.size() != 3 || steps[0] != "services" || chain_in(scenario).empty()) return false;
   const Part part = part_of(member_at(scenario, {"services", steps[1]})).value_or(Part());
   if (part.role == "application") return steps[2] == "work";
   return part.role == "cache" &&

@@ -16,6 +16,12 @@ Json scenario_of(const Chain& chain, const Chain& compared, std::vector<std::str
 /// work or the write policy of its cache, become those steps. Throws BadValue.
 Json wired(const Chain& chain, Json services);
 
+/// Returns the chain whose wiring the services of a scenario have, or else nothing.
+Chain chain_in(const Json& scenario);
+
+/// Returns values by JSON pointer, with the steps and calls that follow from them. Throws BadValue.
+Json rewiring_for(const Json& scenario, const Json& assignments);
+
 /// Whether the scenario is that of a chain, and wired() reads the setting at this JSON pointer.
 bool decides_wiring(const Json& scenario, const std::string& pointer);
 

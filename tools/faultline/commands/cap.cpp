@@ -79,12 +79,13 @@ std::vector<TestedStore> read_stores(const CapOptions& options) {
     const bool is_file = what_if::names_file(word);
     const bool is_chain = what_if::names_chain(word);
     try {
-      Document design = is_file ? read_scenario_file(word)
-                        : is_chain
-                            ? Document()
-                            : design_for(what_if::store_meant(what_if::without_settings(word)),
-                                         shape, registry());
-      design = what_if::Question::for_cap(word, options.run.overrides, std::move(design));
+      what_if::Line line = what_if::parse_line(word, options.run.overrides);
+      const std::string store = line.parts.empty() ? line.name : what_if::split_word(word).name;
+      Document design = is_file    ? read_scenario_file(word)
+                        : is_chain ? what_if::open(what_if::parse_line(word))
+                                   : design_for(store, shape, registry());
+      what_if::announce_aliases(design.root());
+      design = what_if::Question(std::move(line), std::move(design)).document();
       if (options.run.seed) design.set("/seed", std::to_string(*options.run.seed));
       std::ranges::move(stores_in(design, is_file || is_chain, registry(),
                                   is_file ? folder_of_scenario(word) : "."),

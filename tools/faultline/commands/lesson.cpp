@@ -16,7 +16,7 @@
 #include "tools/faultline/commands/shipped.hpp"
 #include "tools/faultline/commands/starters.hpp"
 #include "tools/faultline/terminal/console.hpp"
-#include "tools/faultline/what_if/question.hpp"
+#include "tools/faultline/what_if/names.hpp"
 
 namespace faultline {
 namespace {
@@ -95,6 +95,11 @@ void suggest_lessons(std::vector<std::string> words) {
            std::filesystem::exists(word, error) || what_if::find_part(word) ||
            find_other_store(word) || word_meant(word, starter_names());
   });
+  // A setting or a metric is nearer to the question than the names of its parts.
+  if (words.empty() && !what_if::unknown_words().empty()) {
+    words = {what_if::unknown_words().back()};
+    std::ranges::replace(words[0], '_', ' ');
+  }
   if (words.empty() || !os::can_execute("node")) return;
   const auto script = course_script("list.mjs", {{"words", words}, {"isHint", true}});
   in_child([&] { return become_script(script); }, console());

@@ -14,7 +14,8 @@ int lesson_command(const CLI::App& command, const RunOptions& options);
 /// `faultline lessons`. Returns the exit status, or throws BadInput.
 int lessons_command(const std::vector<std::string>& words);
 
-/// Lists on standard error the lessons that match the unknown names among `words`.
+/// Lists on standard error the lessons that match the unknown names among `words`, or else an
+/// unknown setting or metric.
 void suggest_lessons(std::vector<std::string> words);
 
 }  // namespace faultline

@@ -47,6 +47,12 @@ std::vector<std::string> with_bare_settings(const CLI::App& app,
   std::vector<std::string> all;
   const CLI::Option* taker = nullptr;  // The next word is a value of this option.
   for (const std::string& word : words) {
+    // A chain may have spaces around its plus signs.
+    if (taker == nullptr && all.size() > 1 && !word.starts_with('-') &&
+        (word.starts_with('+') || all.back().ends_with('+'))) {
+      all.back() += word;
+      continue;
+    }
     const std::size_t mark = word.find_first_of("=:,+");
     const bool is_value = taker != nullptr && taker->get_items_expected_max() > 0;
     std::error_code error;
@@ -57,6 +63,10 @@ std::vector<std::string> with_bare_settings(const CLI::App& app,
     } else if (mark != std::string::npos && word[mark] == '=' && !fs::exists(word, error) &&
                !word.ends_with(".json")) {
       all.emplace_back("--set");
+    } else if (all.size() == 2 && all[0] == "init" && !all[1].starts_with('-')) {
+      // Several plain words are one question, which a lesson may answer.
+      all[1] += " " + word;
+      continue;
     }
     all.push_back(word);
   }

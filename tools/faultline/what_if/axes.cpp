@@ -1,11 +1,12 @@
 #include "tools/faultline/what_if/axes.hpp"
 
 #include "sim/core/plain_text.hpp"
+#include "sim/scenario/presets/real_names.hpp"
 #include "sim/summary/look_up.hpp"
 
 #include "tools/faultline/chains/wiring.hpp"
+#include "tools/faultline/what_if/line.hpp"
 #include "tools/faultline/what_if/names.hpp"
-#include "tools/faultline/what_if/question.hpp"
 
 namespace faultline::what_if {
 
@@ -27,7 +28,7 @@ bool names_replication_factor(const std::string& name) {
 std::string axis_key(const Json& scenario, const std::string& name) {
   // It has the column of N, even where it counts in each region.
   if (names_replication_factor(name))
-    return pointer_of(scenario, name.substr(0, name.size() - 2) + "N");
+    return resolve(scenario, name.substr(0, name.size() - 2) + "N");
   const Json& workloads = member_at(scenario, {"workloads"});
   if (name == "load" && workloads.is_object() && workloads.size() == 1) {
     const Json& arrivals = member_at(workloads.front(), {"arrivals"});
@@ -37,8 +38,12 @@ std::string axis_key(const Json& scenario, const std::string& name) {
   }
   const Shorthand* const option = find_shorthand(name);
   if (option == nullptr || is_one_of(name, {"nodes", "shards", "duration"})) {
-    const std::string pointer = pointer_of(scenario, name);
-    return pointer != name && decides_wiring(scenario, pointer) ? "--" + name : pointer;
+    const std::string pointer = resolve(scenario, name);
+    const bool is_derived =
+        pointer != name && (decides_wiring(scenario, pointer) ||
+                            (pointer.ends_with("/retries") &&
+                             assignments_for(scenario, pointer, 1).contains(pointer)));
+    return is_derived ? "--" + name : pointer;
   }
   return std::string("--") + option->name;
 }

@@ -15,6 +15,7 @@
 #include "sim/scenario/presets/real_names.hpp"
 #include "sim/summary/look_up.hpp"
 
+#include "tools/faultline/chains/wiring.hpp"
 #include "tools/faultline/what_if/names.hpp"
 #include "tools/faultline/what_if/workloads.hpp"
 
@@ -232,9 +233,9 @@ Incident incident_of(const std::string& option, const std::string& value, const 
     if (const std::string load = value.substr(equals + 1); value.starts_with("load="))
       return {{{"label", "change load to " + load}, {"set", load_change(load, scenario)}},
               "change to " + value};
-    const std::string pointer = pointer_of(written, value.substr(0, equals));
-    return {{{"set", assignments_for(written, pointer, json_or_text(value.substr(equals + 1)))}},
-            "change to " + value};
+    const Json own = assignments_of(written, resolve(written, value.substr(0, equals)),
+                                    json_or_text(value.substr(equals + 1)));
+    return {{{"set", rewiring_for(written, own)}}, "change to " + value};
   }
   if (option == "flush")
     return {{{"flush", with_service_name(written, value)}}, "flush of " + value};

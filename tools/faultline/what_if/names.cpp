@@ -14,12 +14,13 @@
 #include "sim/core/standard_names.hpp"
 #include "sim/experiment/refuse.hpp"
 #include "sim/model/flushable.hpp"
+#include "sim/run/wording.hpp"
 #include "sim/scenario/cluster/cluster.hpp"
 #include "sim/scenario/presets/real_names.hpp"
 #include "sim/scenario/schema/tables.hpp"
 #include "sim/summary/look_up.hpp"
 
-#include "tools/faultline/chains/chain.hpp"
+#include "tools/faultline/chains/wiring.hpp"
 #include "tools/faultline/commands/starters.hpp"
 #include "tools/faultline/terminal/console.hpp"
 
@@ -41,7 +42,8 @@ const Model* model_in(const Json& scenario, const Json& service) {
   return nullptr;
 }
 
-/// The service that a model's example is named after; empty if there is none.
+/// The service that a model's example is named after; empty if there is none. A title only decides
+/// what would be ambiguous otherwise.
 std::string namesake(const Json& scenario) {
   const std::string title = string_at(scenario, {"name"});
   std::string name = title.substr(0, title.find(':'));
@@ -108,7 +110,7 @@ double likeness(const std::string& word, const std::string& candidate) {
          (nearest(word, std::span(&candidate, 1)) ? 1 : 0);
 }
 
-/// What to try instead of an unknown setting. Parts other than a lone store list their main ones.
+/// Returns the main settings of the services that a name may mean. A lone store has the nearest.
 std::string advice_for(const Json& scenario, const std::string& name,
                        const std::vector<std::string>& known) {
   const Json& services = member_at(scenario, {"services"});
@@ -123,6 +125,72 @@ std::string advice_for(const Json& scenario, const std::string& name,
   constexpr std::size_t max_lists = 6;
   if (lists.empty() || lists.size() > max_lists) return nearest_three(name, known);
   return fmt::format("{}; faultline models NAME lists all", fmt::join(lists, "; "));
+}
+
+/// The settings that a name may mean, each as "SERVICE.KEY" with its JSON pointer.
+struct Matches {
+  std::vector<std::string> names, known;
+  std::string pointer;
+};
+
+Matches matches_of(const Json& scenario, const std::string& name) {
+  Matches found;
+  const auto search = [&](const std::string& prefix, const std::string& object, const Keys& keys) {
+    for (const auto& [key, path] : keys) {
+      found.known.push_back(name.find('.') == std::string::npos ? key : prefix + key);
+      if (!same_word(name, key) && !same_word(name, prefix + key)) continue;
+      found.names.push_back(prefix + key);
+      found.pointer = fmt::format("{}/{}", object, path);
+      return;
+    }
+  };
+  const bool is_chain = !chain_in(scenario).empty();
+  const bool names_chain = has_several_parts(string_at(scenario, {"name"}));
+  std::vector<std::string> preferred;  // It is a main setting of these services.
+  for (const auto& [owner, service] : member_at(scenario, {"services"}).items()) {
+    const Model* const model = model_in(scenario, service);
+    if (model == nullptr) continue;
+    Keys keys = service_keys(*model, service);
+    if (replicates_per_region(scenario, service)) keys["RF"] = "replication_factor";
+    // The wiring of a chain turns it into steps.
+    if (is_chain && service.contains("endpoints") &&
+        (names_chain || name != "work" || scenario["services"].size() == 1))
+      keys.emplace("work", "work");
+    search(owner + ".", pointer_to("/services", owner), keys);
+    if (is_chain && part_of(service).value_or(Part()).is_main(name)) preferred.push_back(owner);
+  }
+  const bool prefers_main = preferred.size() == 1 && (names_chain || namesake(scenario).empty());
+  if (const std::string own = (prefers_main ? preferred[0] : namesake(scenario)) + "." + name;
+      found.names.size() > 1 && std::ranges::count(found.names, own) > 0)
+    found = matches_of(scenario, own);
+  for (const auto& workload : member_at(scenario, {"workloads"}).items())
+    search(workload.key() + ".", pointer_to("/workloads", workload.key()),
+           workload_keys(workload.value()));
+  if (found.names.empty()) search("", "", scenario_keys());
+  // A real system's name never makes one of faultline's own ambiguous.
+  const bool is_own = !found.names.empty();
+  for (const auto& [owner, service] : member_at(scenario, {"services"}).items()) {
+    const Json real_names = is_own ? Json::object() : real_names_of(service);
+    for (const auto& each : real_names.items())
+      search(owner + ".", pointer_to("/services", owner), {{each.key(), each.key()}});
+  }
+  return found;
+}
+
+/// Says which other part has a setting, in this scenario or else in the catalogue.
+std::string owner_text(const Json& scenario, const std::string& key) {
+  if (const Matches own = matches_of(scenario, key); !own.names.empty())
+    return fmt::format("; here it is {}", fmt::join(own.names, " or "));
+  std::vector<std::string> owners;
+  for (const Model* model : catalog()) {
+    const std::string name(model->name());
+    if (!matches_of({{"services", {{name, {{"model", name}}}}}}, key).names.empty())
+      owners.push_back(name);
+  }
+  if (owners.empty()) return "";
+  owners.resize(std::min<std::size_t>(owners.size(), 3));
+  return fmt::format("; it is a setting of {}: faultline models {}", wording::listed(owners),
+                     owners[0]);
 }
 
 void announce_alias(const OtherStore& store) {
@@ -209,65 +277,57 @@ std::string nearest_three(const std::string& word, std::vector<std::string> cand
   return fmt::format("nearest: {}", fmt::join(candidates, ", "));
 }
 
-std::string pointer_of(const Json& scenario, const std::string& name) {
+std::string resolve(const Json& scenario, const std::string& name) {
   if (name.starts_with('/')) return name;
   if (name == "nodes" || name == "shards") {
     const std::string store =
         (name == "nodes" ? counted_service : main_service)(scenario, "--set {}." + name + "=5");
-    return pointer_of(scenario,
-                      store + "." + counting_key(member_at(scenario, {"services", store}), name));
+    return resolve(scenario,
+                   store + "." + counting_key(member_at(scenario, {"services", store}), name));
   }
-  if (const std::string owner = name.substr(0, name.find('.'));
-      owner != name && !member_at(scenario, {"workloads"}).contains(owner)) {
+  std::string owner = name.substr(0, name.find('.'));
+  if (owner != name && !member_at(scenario, {"workloads"}).contains(owner)) {
     const std::string service = service_meant(scenario, owner);
     if (!service.empty() && service != owner)
-      return pointer_of(scenario, service + name.substr(owner.size()));
+      return resolve(scenario, service + name.substr(owner.size()));
   }
-  std::vector<std::string> known;
-  std::vector<std::string> matches;
-  std::string pointer;
-  const auto search = [&](const std::string& prefix, const std::string& object, const Keys& keys) {
-    for (const auto& [key, path] : keys) {
-      known.push_back(name.find('.') == std::string::npos ? key : prefix + key);
-      if (!same_word(name, key) && !same_word(name, prefix + key)) continue;
-      matches.push_back(prefix + key);
-      pointer = fmt::format("{}/{}", object, path);
-      return;
-    }
-  };
-  const bool is_chain = is_of_chain(scenario);
-  std::vector<std::string> preferred;  // It is a main setting of these services.
-  for (const auto& [owner, service] : member_at(scenario, {"services"}).items()) {
-    const Model* const model = model_in(scenario, service);
-    if (model == nullptr) continue;
-    Keys keys = service_keys(*model, service);
-    if (replicates_per_region(scenario, service)) keys["RF"] = "replication_factor";
-    // The wiring of a chain turns it into steps.
-    if (is_chain && service.contains("endpoints")) keys.emplace("work", "work");
-    search(owner + ".", pointer_to("/services", owner), keys);
-    if (is_chain && part_of(service).value_or(Part()).is_main(name)) preferred.push_back(owner);
+  const Matches found = matches_of(scenario, name);
+  if (found.names.size() == 1) return found.pointer;
+  if (!found.names.empty())
+    throw BadValue(
+        fmt::format("ambiguous setting \"{}\" ({})", name, nearest_three(name, found.names)));
+  owner = owner == name ? "" : owner + ".";
+  const std::string key = name.substr(owner.size());
+  for (const std::string other : member_at(catalogue(), {"synonyms", key})) {
+    const Matches kin = matches_of(scenario, owner + other);
+    if (kin.names.size() != 1) continue;
+    // Retries are one less than attempts, which assignments_of() knows.
+    return key == "retries"
+               ? kin.pointer.substr(0, kin.pointer.rfind(other == "attempts" ? "retry/" : other)) +
+                     key
+               : kin.pointer;
   }
-  if (const std::string own =
-          (preferred.size() == 1 ? preferred[0] : namesake(scenario)) + "." + name;
-      matches.size() > 1 && std::ranges::count(matches, own) > 0) {
-    pointer = pointer_of(scenario, own);
-    matches = {own};
+  unknown_words().push_back(key);
+  throw BadValue(fmt::format("unknown setting \"{}\" ({}{})", name,
+                             advice_for(scenario, name, found.known), owner_text(scenario, key)));
+}
+
+Json assignments_of(const Json& scenario, const std::string& pointer, const Json& value) {
+  Json own = assignments_for(scenario, pointer, value);
+  if (pointer.ends_with("/subscribe/by") && value.is_string()) {
+    const auto word = find_part("notifier").value_or(Part()).setting_for(value);
+    if (word && word->starts_with("transport=")) own[pointer] = word->substr(word->find('=') + 1);
   }
-  for (const auto& workload : member_at(scenario, {"workloads"}).items())
-    search(workload.key() + ".", pointer_to("/workloads", workload.key()),
-           workload_keys(workload.value()));
-  if (matches.empty()) search("", "", scenario_keys());
-  // A real system's name never makes one of faultline's own ambiguous.
-  const bool is_own = !matches.empty();
-  for (const auto& [owner, service] : member_at(scenario, {"services"}).items()) {
-    const Json real_names = is_own ? Json::object() : real_names_of(service);
-    for (const auto& each : real_names.items())
-      search(owner + ".", pointer_to("/services", owner), {{each.key(), each.key()}});
-  }
-  if (matches.size() == 1) return pointer;
-  throw BadValue(fmt::format(
-      "{} setting \"{}\" ({})", matches.empty() ? "unknown" : "ambiguous", name,
-      matches.empty() ? advice_for(scenario, name, known) : nearest_three(name, matches)));
+  if (!pointer.ends_with("/retries") || !own.contains(pointer)) return own;
+  if (!value.is_number_integer() || value < 0) throw BadValue("must be a whole number from 0");
+  const char* const key =
+      pointer.starts_with("/workloads/") ? "/retry/attempts" : "/record_attempts";
+  return {{pointer.substr(0, pointer.rfind('/')) + key, value.get<std::uint64_t>() + 1}};
+}
+
+std::vector<std::string>& unknown_words() {
+  static std::vector<std::string> all;
+  return all;
 }
 
 std::string main_service(const Json& scenario, const std::string& example) {
@@ -304,7 +364,7 @@ std::string counted_service(const Json& scenario, const std::string& example) {
       model != nullptr && implements(*model, Flushable::interface_name) && !model->finds_copies();
   const bool is_sized =
       !own.empty() &&
-      std::ranges::any_of(settings_in(string_at(scenario, {"name"})),
+      std::ranges::any_of(split_word(string_at(scenario, {"name"})).settings,
                           [](const std::string& each) { return each.starts_with("nodes="); }) &&
       find_part(own).value_or(Part())["alone"].is_object();
   return is_cache || is_sized ? own : main_service(scenario, example);

@@ -34,7 +34,13 @@ std::string nearest_three(const std::string& word, std::vector<std::string> cand
 
 /// The JSON pointer of a setting in a scenario with standard spellings, which need not be valid.
 /// A pointer stands for itself. Throws BadValue if the name is unknown or ambiguous.
-std::string pointer_of(const Json& scenario, const std::string& name);
+std::string resolve(const Json& scenario, const std::string& name);
+/// Returns the values by JSON pointer that a value at a result of resolve() stands for. Throws
+/// BadValue.
+Json assignments_of(const Json& scenario, const std::string& pointer, const Json& value);
+
+/// These settings and metrics were asked for and not found. A refusal names their lessons.
+std::vector<std::string>& unknown_words();
 
 /// Returns "hosts" for the "nodes" of a sharded preset, and any other key unchanged.
 std::string counting_key(const Json& service, const std::string& key);

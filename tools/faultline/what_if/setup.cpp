@@ -155,6 +155,9 @@ std::vector<std::string> setup_of(const Scenario& scenario, bool brief, bool is_
                     : fmt::format(" ({:g} % of them hot)", 100 * keys.hot_keys);
   }
   phrases.push_back(fmt::format("timeout {:g} s", seconds(clients.timeout)));
+  if (clients.retry.attempts > 1)
+    phrases.push_back("clients retry " +
+                      with_count(static_cast<std::size_t>(clients.retry.attempts - 1), "time"));
   return phrases;
 }
 

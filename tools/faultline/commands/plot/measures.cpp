@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "models/catalog.hpp"
 #include "sim/core/plain_text.hpp"
 #include "sim/experiment/refuse.hpp"
 #include "sim/experiment/trials/trials.hpp"
@@ -35,7 +36,11 @@ std::vector<std::string> plotted_metrics() {
 std::vector<PlotMeasure> measures_of(const Scenario& scenario, const std::string& name,
                                      const PlotOptions& options) {
   // A chart shows what a screen does, so an alias wins over a path of the same name.
-  const std::string path = expand_metric_alias(name);
+  std::string path = expand_metric_alias(name);
+  // A broker's queue is what its consumers have yet to take.
+  if (path == "queue_length" && options.of.empty() &&
+      is_broker(*scenario.services[target_of(scenario, 0)].model))
+    path = "consumer_lag";
   if (is_cost_metric(path) && !scenario.pricing)
     refuse("--y " + name, "needs prices (add --set /prices=aws)");
   if (path == "capacity") {
@@ -98,9 +103,18 @@ std::vector<PlotMeasure> measures_of(const Scenario& scenario, const std::string
            fmt::format("{} has no such workload or service ({})", scenario.name,
                        what_if::nearest_three(options.of, subjects)));
   std::erase(known, name);
-  refuse((options.cdf.empty() ? "--y " : "--cdf ") + name,
-         fmt::format("{} has no such metric ({})", options.of.empty() ? scenario.name : options.of,
-                     what_if::nearest_three(name, known)));
+  what_if::unknown_words().push_back(name);
+  std::string owner;
+  for (const Model* model : catalog()) {
+    const Figures figures = model->figures(model->make_parameters().get());
+    const auto is_it = [&](const auto& each) { return each.first == path; };
+    if (owner.empty() && std::ranges::any_of(figures.styles(), is_it))
+      owner = fmt::format("; it is a metric of {0}: faultline models {0}", model->name());
+  }
+  refuse(
+      (options.cdf.empty() ? "--y " : "--cdf ") + name,
+      fmt::format("{} has no such metric ({}{})", options.of.empty() ? scenario.name : options.of,
+                  what_if::nearest_three(name, known), owner));
 }
 
 std::pair<std::string, std::string> PlotMeasure::kind_and_metric() const {

@@ -253,11 +253,21 @@ Json chart_of(const PlotPoints& points, const PlotOptions& options) {
     console().warn("no read was checked for staleness, so the chart is empty");
   } else if (is_empty) {
     const std::string& name = options.show.empty() ? options.y.front() : options.show;
-    refuse(name,
-           name == "capacity"
-               ? "cannot be projected from idle, saturated or failing runs (change --load, or use "
-                 "faultline capacity)"
-               : "has no value in these runs (faultline run --verbose shows what has)");
+    const std::map<std::string, std::string> reasons{
+        {"capacity",
+         "cannot be projected from idle, saturated or failing runs (change --load, or use "
+         "faultline capacity)"},
+        {"recovery_time", "needs a fault that the clients recover from (add --crash 1)"},
+        {"thread_utilisation", "needs a service with a pool of threads (set threads)"},
+        {"queue_length",
+         "needs requests that wait for a thread or a core (raise --load; a broker has --y "
+         "backlog)"},
+        {"missed_own_writes",
+         "needs clients that read their writes (add --pattern read-your-writes)"}};
+    refuse(name, reasons.contains(name)
+                     ? reasons.at(name)
+                     : "has no value, since nothing that it measures happened in these runs "
+                       "(faultline run --verbose shows what has one)");
   }
   chart["parts"] = std::move(parts);
   chart["parameter"] = parameter_json(points.x_pointer, points.x_pointer, values);

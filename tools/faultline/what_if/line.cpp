@@ -1,0 +1,163 @@
+#include "tools/faultline/what_if/line.hpp"
+
+#include <algorithm>
+#include <cstring>
+#include <filesystem>
+
+#include <fmt/format.h>
+
+#include "models/catalog.hpp"
+#include "sim/core/plain_text.hpp"
+#include "sim/core/same_word.hpp"
+#include "sim/experiment/refuse.hpp"
+#include "sim/experiment/stores/named_stores.hpp"
+
+#include "tools/faultline/commands/starters.hpp"
+#include "tools/faultline/what_if/names.hpp"
+
+namespace faultline::what_if {
+namespace {
+
+/// Whether a setting after a part is that part's. Others are options such as load=2x, or settings
+/// of what a lone part brings along.
+bool belongs_to(const Link& link, const std::string& name, const std::string& value, bool is_lone) {
+  if (name.starts_with('/') || name.starts_with(link.service + ".")) return false;
+  if (is_one_of(name, {"nodes", "cores"}) || (name == "writes" && value.starts_with("write")))
+    return true;
+  if (find_shorthand(name) != nullptr) return name == "shards" && !is_lone;
+  return !is_lone || link.part.is_main(name) || link.part.model->parameters().find(name) != nullptr;
+}
+
+/// Up to 0.6.0, `nodes` after a lone part sized the store that it brings. A line that is valid only
+/// in that reading keeps it: it sizes the part once more, or names a node that would not exist.
+const Link& sized_by(const Link& lone, const std::string& count, const Chain& chain,
+                     std::vector<std::string> options) {
+  const auto store =
+      std::ranges::find_if(chain, [](const Link& each) { return each.part.model->keeps_data(); });
+  const auto needs_store = [&](const std::string& option) {
+    const auto exceeds = [&](const Link& link, std::size_t nodes) {
+      const std::size_t at = option.rfind(link.service + "/");
+      if (at == std::string::npos) return false;
+      const std::string node = option.substr(at + link.service.size() + 1);
+      return list_position(node.substr(0, node.find_first_of(",@+:"))) >= nodes;
+    };
+    return option.starts_with(lone.service + ".nodes=") ||
+           exceeds(lone, list_position(count).value_or(0)) ||
+           exceeds(*store, store->part["service"].value("nodes", 3U));
+  };
+  std::ranges::copy(lone.settings, std::back_inserter(options));
+  if (store == chain.end() || lone.part.role == "cache" ||
+      std::ranges::none_of(options, needs_store))
+    return lone;
+  warn_once(fmt::format(
+      "nodes={0} is read as {1}.nodes={0}, since the other options do not fit {2}.nodes={0}.",
+      count, store->service, lone.service));
+  return *store;
+}
+
+/// `link` is the part that the setting follows, if any.
+void add_edit(Line& line, const std::string& text, bool is_in_name, const Link* link,
+              const std::vector<std::string>& overrides) {
+  const std::size_t equals = text.find('=');
+  Edit one{text.substr(0, equals),
+           text.substr(equals + 1),
+           Layer::setting,
+           is_in_name ? text : "--set " + text,
+           is_in_name,
+           text.substr(0, equals)};
+  if (equals == std::string::npos)
+    refuse(one.option, "has no value (for example --set /duration=10s)");
+  const bool is_lone = !has_several_parts(line.word);
+  if (link != nullptr && belongs_to(*link, one.name, one.value, is_lone)) {
+    if (one.name == "nodes" && is_lone) link = &sized_by(*link, one.value, line.parts, overrides);
+    if (!is_lone) {
+      one.typed = link->service + "." + one.name;
+      one.scope = pointer_to("/services", link->service) + "/";
+    }
+    one.name = link->service + "." + counting_key(link->part["service"], one.name);
+  } else if (const Shorthand* const shorthand = find_shorthand(one.name)) {
+    one.name = shorthand->name;
+    one.layer = shorthand->layer;
+    if (!is_in_name) one.option = fmt::format("--{} {}", one.name, one.value);
+    if (one.layer == Layer::incident && is_in_name)
+      refuse(line.word,
+             fmt::format("a name takes no fault (use --{0}, or plot --x {0}=...)", one.name));
+    if (const Edit* other = line.find(one.name); other != nullptr && one.layer != Layer::incident)
+      refuse(one.option, fmt::format("contradicts {} (remove one)", other->option));
+  }
+  line.edits.push_back(one);
+}
+
+}  // namespace
+
+const Shorthand* find_shorthand(std::string name) {
+  std::ranges::replace(name, '_', '-');
+  for (const Shorthand& each : shorthands) {
+    if (name == each.name) return &each;
+  }
+  return nullptr;
+}
+
+bool names_file(const std::string& word) {
+  if (split_word(word).name.find_first_of("./") != std::string::npos || word == "-") return true;
+  std::error_code error;
+  // The results of `run etcd --out etcd` must not hide the preset.
+  const std::string name = word.substr(0, word.find(':'));
+  if (std::filesystem::is_directory(word, error))
+    return !word_meant(name, starter_names()) && !find_part(name.substr(0, name.find('+')));
+  return std::filesystem::exists(word, error);
+}
+
+bool names_chain(const std::string& word) { return !names_file(word) && has_several_parts(word); }
+
+std::string stem_of(const std::string& word) {
+  if (names_file(word)) return std::filesystem::path(word).stem();
+  std::string stem = word;
+  std::ranges::replace_if(
+      stem, [](char c) { return std::strchr(":,=/", c) != nullptr; }, '-');
+  return stem;
+}
+
+const Edit* Line::find(const std::string& edit) const {
+  const auto found = std::ranges::find(edits, edit, &Edit::name);
+  return found == edits.end() ? nullptr : &*found;
+}
+
+bool Line::has(Layer layer) const { return std::ranges::count(edits, layer, &Edit::layer) > 0; }
+
+Line parse_line(const std::string& word, const std::vector<std::string>& overrides,
+                const std::vector<std::string>& compared) {
+  Line line{word};
+  if (!names_file(word)) {
+    line.source = Line::Source::chain;
+    line.parts = chain_of(word, std::ranges::any_of(compared, names_chain));
+  }
+  for (const Link& link : line.parts) {
+    for (const std::string& each : link.settings) add_edit(line, each, true, &link, overrides);
+  }
+  if (line.source == Line::Source::chain && line.parts.empty()) {
+    const auto link = link_of(word);
+    for (const std::string& each : link ? link->settings : split_word(word).settings)
+      add_edit(line, each, true, nullptr, overrides);
+    line.name = store_meant(split_word(word).name);
+    const bool is_store =
+        word_meant(line.name.substr(0, line.name.find(':')), store_names(registry())).has_value();
+    line.source = is_store ? Line::Source::store : Line::Source::example;
+    if (!is_store && link && link->configuration.empty() && !word_meant(line.name, starter_names()))
+      line.name = link->part.name;
+  }
+  for (const std::string& each : overrides) add_edit(line, each, false, nullptr, overrides);
+  for (Edit& each : line.edits) {
+    if (line.has(Layer::incident) && each.name.starts_with("/faults/"))
+      each.layer = Layer::incident_setting;
+  }
+  // A sloppy quorum decides what RF counts.
+  std::ranges::stable_partition(line.edits,
+                                [](const Edit& each) { return each.name.ends_with("sloppy"); });
+  // A pattern and sequential keys turn the puts of --writes into other kinds.
+  for (const char* first : {"pattern", "writes"})
+    std::ranges::stable_partition(line.edits, [=](const Edit& each) { return each.name == first; });
+  return line;
+}
+
+}  // namespace faultline::what_if
