@@ -234,7 +234,7 @@ std::string rates_note(const ResilienceSettings& settings) {
   const bool assumed = std::ranges::any_of(settings.rates, &FailureRate::assumed);
   return fmt::format("MTBF / MTTR: {}.{}", fmt::join(rates, ", "),
                      assumed ? " * is a default rate, which the range halves and doubles; set your "
-                               "own in \"resilience\"."
+                               "own, as in --set resilience.crash.mtbf=1y."
                              : "");
 }
 

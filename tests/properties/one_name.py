@@ -115,8 +115,18 @@ class OneName(ProgramCase):
                               "app+pgbouncer:connection_limit=5+postgres"),
                              ("raft:retries=2", "raft:attempts=3"),
                              ("kafka+worker:retries=2", "kafka+worker:record_attempts=3"),
-                             ("lb + app", "lb+app")):
+                             ("lb + app", "lb+app"),
+                             ("app+cache:coalesce=true+postgres app.work=6ms threads=7",
+                              "app:work=6ms,threads=7+cache:coalesce=true+postgres")):
             self.assertEqual(as_run(*typed.split(), *BRIEF), as_run(meant, *BRIEF), typed)
+
+    def test_a_broker_keeps_its_own_retries(self):
+        self.assertEqual(as_run("kafka", "retries=2", *BRIEF)[0]["services"]["kafka"]["retries"], 2)
+
+    def test_a_hot_key_takes_a_share_and_a_slow_node_a_factor(self):
+        scenario, _ = as_run("raft", "--keys", "hot:30%", "--slow", "db/0:4x@1s+1s", *BRIEF)
+        self.assertEqual(scenario["workloads"]["clients"]["keys"]["hotspot"]["operations"], 0.3)
+        self.assertEqual(scenario["faults"][0]["slow"]["factor"], 0.25)
 
     def test_a_file_is_told_the_name_to_write(self):
         for key, name in ("R", "read_quorum"), ("replication_factor", "replicas"):

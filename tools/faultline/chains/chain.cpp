@@ -49,10 +49,10 @@ Link link_with(const Part& part, const std::string& typed) {
     }
     return text;
   };
-  const std::string head = without_bare_values(split_word(typed).name);
+  const Word word = split_word(typed);
+  const std::string head = without_bare_values(word.name);
   link.configuration = head.substr(std::min(head.size(), name_in(head).size() + 1));
-  for (const std::string& each : split_word(typed).settings)
-    link.settings.push_back(without_bare_values(each));
+  for (const std::string& each : word.settings) link.settings.push_back(without_bare_values(each));
   return link;
 }
 
@@ -190,6 +190,11 @@ std::string flaw_of(const Chain& chain) {
 }
 
 bool has_several_parts(const std::string& word) { return split_parts(word).size() > 1; }
+
+bool has_chain_title(const Json& scenario) {
+  const std::string name = string_at(scenario, {"name"});
+  return find_part(name_in(name)) && has_several_parts(name);
+}
 
 std::optional<Link> link_of(const std::string& word) {
   const auto part = find_part(name_in(word));

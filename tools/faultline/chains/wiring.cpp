@@ -191,7 +191,7 @@ Chain chain_in(const Json& scenario) {
   const Json& services = member_at(scenario, {"services"});
   for (const auto& [name, service] : services.items()) {
     const auto part = part_of(service);
-    if (!part || !service.is_object()) return {};
+    if (!part || !services.is_object() || !service.is_object()) return {};
     chain.push_back({part->role == "application" ? find_part("app").value_or(*part) : *part, name});
   }
   if (chain.empty() || !flaw_of(chain).empty() ||
@@ -227,7 +227,9 @@ Json rewiring_for(const Json& scenario, const Json& assignments) {
 
 bool decides_wiring(const Json& scenario, const std::string& pointer) {
   const auto steps = steps_of(pointer).value_or(std::vector<std::string>());
-  if (steps.size() != 3 || steps[0] != "services" || chain_in(scenario).empty()) return false;
+  if (steps.size() != 3 || steps[0] != "services" ||
+      (!has_chain_title(scenario) && chain_in(scenario).empty()))
+    return false;
   const Part part = part_of(member_at(scenario, {"services", steps[1]})).value_or(Part());
   if (part.role == "application") return steps[2] == "work";
   return part.role == "cache" &&

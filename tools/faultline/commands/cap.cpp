@@ -82,7 +82,7 @@ std::vector<TestedStore> read_stores(const CapOptions& options) {
       what_if::Line line = what_if::parse_line(word, options.run.overrides);
       const std::string store = line.parts.empty() ? line.name : what_if::split_word(word).name;
       Document design = is_file    ? read_scenario_file(word)
-                        : is_chain ? what_if::open(what_if::parse_line(word))
+                        : is_chain ? what_if::open({word, line.source, "", line.parts})
                                    : design_for(store, shape, registry());
       what_if::announce_aliases(design.root());
       design = what_if::Question(std::move(line), std::move(design)).document();

@@ -45,17 +45,19 @@ std::vector<std::string> with_bare_settings(const CLI::App& app,
   });
   if (commands.empty()) return words;
   std::vector<std::string> all;
+  bool follows_argument = false;
+  std::error_code error;
   const CLI::Option* taker = nullptr;  // The next word is a value of this option.
   for (const std::string& word : words) {
     // A chain may have spaces around its plus signs.
-    if (taker == nullptr && all.size() > 1 && !word.starts_with('-') &&
-        (word.starts_with('+') || all.back().ends_with('+'))) {
+    if (follows_argument && !word.starts_with('-') &&
+        (word.starts_with('+') || all.back().ends_with('+')) && !fs::exists(all.back(), error)) {
       all.back() += word;
       continue;
     }
     const std::size_t mark = word.find_first_of("=:,+");
     const bool is_value = taker != nullptr && taker->get_items_expected_max() > 0;
-    std::error_code error;
+    follows_argument = !all.empty() && !is_value && !word.starts_with('-');
     if (word.starts_with('-')) {
       taker = commands[0]->get_option_no_throw(word);
     } else if (is_value) {

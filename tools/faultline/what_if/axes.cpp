@@ -39,10 +39,11 @@ std::string axis_key(const Json& scenario, const std::string& name) {
   const Shorthand* const option = find_shorthand(name);
   if (option == nullptr || is_one_of(name, {"nodes", "shards", "duration"})) {
     const std::string pointer = resolve(scenario, name);
+    const bool counts_attempts =
+        pointer.ends_with("/retries") &&
+        assignments_of(scenario, pointer, 1) != assignments_for(scenario, pointer, 1);
     const bool is_derived =
-        pointer != name && (decides_wiring(scenario, pointer) ||
-                            (pointer.ends_with("/retries") &&
-                             assignments_for(scenario, pointer, 1).contains(pointer)));
+        pointer != name && (counts_attempts || decides_wiring(scenario, pointer));
     return is_derived ? "--" + name : pointer;
   }
   return std::string("--") + option->name;

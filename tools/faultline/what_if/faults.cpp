@@ -267,6 +267,12 @@ Incident incident_of(const std::string& option, const std::string& value, const 
             fmt::format("clock of {} off by {}", names + reader.remark(), step)};
   }
   const std::string delay = colon == std::string::npos ? "100ms" : value.substr(colon + 1);
+  if (const auto times =
+          delay.ends_with('x') ? finite_number(delay.substr(0, delay.size() - 1)) : std::nullopt) {
+    if (*times <= 1) throw BadValue("must be above 1x");
+    return {{{"label", "slow " + names}, {"slow", {{"target", targets}, {"factor", 1 / *times}}}},
+            fmt::format("CPU of {} {:g} times slower", names + reader.remark(), *times)};
+  }
   const Json link = {{"between", Json::array({targets, "rest"})}, {"extra_latency", delay}};
   return {{{"label", "slow " + names}, {"link", link}},
           fmt::format("{} more latency to and from {}", delay, names + reader.remark())};

@@ -31,7 +31,8 @@ inline constexpr auto shorthands = std::to_array<Shorthand>({
      "read-your-writes:200ms), read-modify-write, scatter-gather (queries without the shard key), "
      "or ycsb-a to ycsb-f"},
     {"keys", Layer::workload, "N|KIND",
-     "the number of keys, such as 1M, or uniform, zipf, hot (one key gets half of the requests) or "
+     "the number of keys, such as 1M, or uniform, zipf, hot (one key gets half of the requests, or "
+     "as in hot:30%) or "
      "sequential "
      "(writes add rising keys, like timestamps)"},
     {"skew", Layer::workload, "EXPONENT",
@@ -51,7 +52,8 @@ inline constexpr auto shorthands = std::to_array<Shorthand>({
     {"pause", Layer::incident, "TARGET", "freeze it, as a long garbage collection does"},
     {"clock-skew", Layer::incident, "TIME",
      "put the first node's clock ahead, or a TARGET's behind, as in leader:-2s"},
-    {"slow", Layer::incident, "TARGET", "delay its messages by 100ms, or as in follower:20ms"},
+    {"slow", Layer::incident, "TARGET",
+     "delay its messages by 100ms, or as in follower:20ms; app/0:10x slows its CPU instead"},
     {"loss", Layer::incident, "SHARE", "lose this share of all packets, such as 2%"},
     {"flush", Layer::incident, "CACHE", "empty the cache with this name, as in cache@20s"},
     {"change", Layer::incident, "NAME=VALUE",

@@ -20,7 +20,7 @@
 #include "sim/scenario/schema/tables.hpp"
 #include "sim/summary/look_up.hpp"
 
-#include "tools/faultline/chains/wiring.hpp"
+#include "tools/faultline/chains/chain.hpp"
 #include "tools/faultline/commands/starters.hpp"
 #include "tools/faultline/terminal/console.hpp"
 
@@ -144,8 +144,7 @@ Matches matches_of(const Json& scenario, const std::string& name) {
       return;
     }
   };
-  const bool is_chain = !chain_in(scenario).empty();
-  const bool names_chain = has_several_parts(string_at(scenario, {"name"}));
+  const bool names_chain = has_chain_title(scenario);
   std::vector<std::string> preferred;  // It is a main setting of these services.
   for (const auto& [owner, service] : member_at(scenario, {"services"}).items()) {
     const Model* const model = model_in(scenario, service);
@@ -153,11 +152,11 @@ Matches matches_of(const Json& scenario, const std::string& name) {
     Keys keys = service_keys(*model, service);
     if (replicates_per_region(scenario, service)) keys["RF"] = "replication_factor";
     // The wiring of a chain turns it into steps.
-    if (is_chain && service.contains("endpoints") &&
+    if (service.contains("endpoints") &&
         (names_chain || name != "work" || scenario["services"].size() == 1))
       keys.emplace("work", "work");
     search(owner + ".", pointer_to("/services", owner), keys);
-    if (is_chain && part_of(service).value_or(Part()).is_main(name)) preferred.push_back(owner);
+    if (part_of(service).value_or(Part()).is_main(name)) preferred.push_back(owner);
   }
   const bool prefers_main = preferred.size() == 1 && (names_chain || namesake(scenario).empty());
   if (const std::string own = (prefers_main ? preferred[0] : namesake(scenario)) + "." + name;
@@ -193,10 +192,6 @@ std::string owner_text(const Json& scenario, const std::string& key) {
                      owners[0]);
 }
 
-void announce_alias(const OtherStore& store) {
-  if (!store.alias_of.empty()) warn_once(store.message);
-}
-
 }  // namespace
 
 void warn_once(const std::string& warning) {
@@ -214,13 +209,14 @@ std::string store_meant(const std::string& word) {
     return has_example ? part->name + word.substr(name.size()) : word;
   }
   if (other->alias_of.empty()) refuse(name, other->message);
-  announce_alias(*other);
+  warn_once(other->message);
   return other->alias_of + word.substr(name.size());
 }
 
 void announce_aliases(const Json& scenario) {
   for (const Json& service : member_at(scenario, {"services"})) {
-    if (const auto other = find_other_store(string_at(service, {"preset"}))) announce_alias(*other);
+    const auto other = find_other_store(string_at(service, {"preset"}));
+    if (other && !other->alias_of.empty()) warn_once(other->message);
   }
 }
 
@@ -307,6 +303,11 @@ std::string resolve(const Json& scenario, const std::string& name) {
                      key
                : kin.pointer;
   }
+  if (owner == "resilience.") {
+    std::string pointer = "/" + name;
+    std::ranges::replace(pointer, '.', '/');
+    return pointer;
+  }
   unknown_words().push_back(key);
   throw BadValue(fmt::format("unknown setting \"{}\" ({}{})", name,
                              advice_for(scenario, name, found.known), owner_text(scenario, key)));
@@ -319,10 +320,15 @@ Json assignments_of(const Json& scenario, const std::string& pointer, const Json
     if (word && word->starts_with("transport=")) own[pointer] = word->substr(word->find('=') + 1);
   }
   if (!pointer.ends_with("/retries") || !own.contains(pointer)) return own;
+  const std::string owner = pointer.substr(0, pointer.rfind('/'));
+  const bool of_clients = owner.starts_with("/workloads/");
+  const Model* const model =
+      model_in(scenario, member_at(scenario, {"services", owner.substr(owner.rfind('/') + 1)}));
+  if (!of_clients && (model == nullptr || model->parameters().find("record_attempts") == nullptr))
+    return own;
   if (!value.is_number_integer() || value < 0) throw BadValue("must be a whole number from 0");
-  const char* const key =
-      pointer.starts_with("/workloads/") ? "/retry/attempts" : "/record_attempts";
-  return {{pointer.substr(0, pointer.rfind('/')) + key, value.get<std::uint64_t>() + 1}};
+  return {{owner + (of_clients ? "/retry/attempts" : "/record_attempts"),
+           value.get<std::uint64_t>() + 1}};
 }
 
 std::vector<std::string>& unknown_words() {

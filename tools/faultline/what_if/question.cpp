@@ -51,14 +51,14 @@ Question::Question(Line line, Document design)
     each.layer = Layer::setting;
     if (each.option.starts_with("--")) each.option = "--set " + each.name + "=" + each.value;
   }
-  apply(Layer::setting, [&](const Edit& each) {
+  apply_settings([&](const Edit& each) {
     if (cap::is_derived(resolve(document_.root(), each.name))) {
       throw BadValue(
           "cap derives the faults, the load and the duration (use --for, or edit a scenario that "
           "--out writes)");
     }
+    set_value(each);
   });
-  apply_settings();
 }
 
 Question::Question(const std::string& word, const std::vector<std::string>& overrides,
@@ -81,7 +81,7 @@ Question::Question(const std::string& word, const std::vector<std::string>& over
   }
   apply(Layer::workload, [&](const Edit& each) { set_workloads(each); });
   apply(Layer::cluster, [&](const Edit& each) { set_cluster(each); });
-  apply_settings();
+  apply_settings([&](const Edit& each) { set_value(each); });
   if (is(Line::Source::store)) dedicate_hosts(document_);
   if (std::ranges::all_of(line_.edits, [](const Edit& each) { return each.name.starts_with('/'); }))
     return;
@@ -113,9 +113,11 @@ void Question::share_load(const std::vector<std::string>& compared) {
   }
 }
 
-void Question::apply_settings() {
+void Question::apply_settings(const std::function<void(Edit&)>& step) {
   const Chain chain = is(Line::Source::chain) ? line_.parts : chain_in(document_.root());
-  apply(Layer::setting, [&](const Edit& each) { set_value(each); });
+  apply(Layer::setting, step);
+  if (options_.contains("/services/db/replicas") && !is(Line::Source::example) && !is_valid())
+    add_nodes_for_replicas();
   // A file that is valid with its settings means just what it says.
   if (!chain.empty() && line_.has(Layer::setting) && (is(Line::Source::chain) || !is_valid()))
     rewire(chain);
@@ -302,16 +304,18 @@ void Question::set_value(const Edit& setting) {
       seconds(parse_duration(shown_value(document_.root()["duration"]))) < 5)
     document_.set("/warmup", "0s");
   options_[pointer] = setting.option;
+  if (is(Line::Source::store) && pointer == "/services/db/replicas") add_nodes_for_replicas();
+}
+
+void Question::add_nodes_for_replicas() {
   const std::string nodes = "/services/db/nodes";
-  if (pointer != "/services/db/replicas" || options_.contains(nodes) || is(Line::Source::example) ||
-      (!is(Line::Source::store) && is_valid()))
-    return;
-  const Json per_region = member_at(document_.root(), {"services", "db", "replicas", "per_region"});
+  const Json db = member_at(document_.root(), {"services", "db"});
+  const auto count = [](const Json& value) { return list_position(shown_value(value)); };
   const std::size_t replicas =
-      list_position(setting.value)
-          .value_or(list_position(per_region.dump()).value_or(0) *
+      count(member_at(db, {"replicas"}))
+          .value_or(count(member_at(db, {"replicas", "per_region"})).value_or(0) *
                     member_at(document_.root(), {"topology", "regions"}).size());
-  if (replicas > document_.root().value(Json::json_pointer(nodes), 3U))
+  if (!options_.contains(nodes) && replicas > count(member_at(db, {"nodes"})).value_or(3))
     document_.set(nodes, std::to_string(replicas));
 }
 
@@ -514,8 +518,9 @@ findings::PageSetup Question::outline(const Scenario& scenario) const {
     phrases.insert(timeout + 1, "no client retries");
   findings::PageSetup setup{phrases};
   setup.typed = typed_settings();
-  if (is(Line::Source::file) ? chain_in(document_.root()).empty()
-                             : !is(Line::Source::chain) && !link_of(line_.word))
+  if (is(Line::Source::file)
+          ? !has_chain_title(document_.root()) && chain_in(document_.root()).empty()
+          : !is(Line::Source::chain) && !link_of(line_.word))
     return setup;
   if (!is(Line::Source::store)) setup.gauges = gauges_of(scenario, "metrics");
   setup.clauses = gauges_of(scenario, "clauses");

@@ -41,7 +41,8 @@ class Question {
  private:
   bool is(Line::Source source) const { return line_.source == source; }
   void share_load(const std::vector<std::string>& compared);
-  void apply_settings();
+  void apply_settings(const std::function<void(Edit&)>& step);
+  void add_nodes_for_replicas();
   void rewire(const Chain& chain);
   double longest_timer(const Scenario& calm) const;
   void spread_replica_reads();

@@ -89,11 +89,13 @@ Json key_edits(const std::string& value, const Json& workload) {
   if (is_one_of(kind, {"sequential", "rising"}))
     return {{"mix", mix_with(workload, "insert", "put")},
             {"keys", keys_with(workload, "latest", 0.99)}};
-  if (kind != "hot")
-    throw BadValue("unknown kind of keys (write a number, uniform, zipf, hot or sequential)");
+  if (kind != "hot" && !kind.starts_with("hot:"))
+    throw BadValue(
+        "unknown kind of keys (write a number, uniform, zipf, hot, hot:30% or sequential)");
+  const double share = kind == "hot" ? 0.5 : parse_quantity(kind.substr(4), Unit::fraction);
   const Json& count = member_at(workload, {"keys", "count"});
   const double one_key = count.is_number() ? 1 / count.get<double>() : 1;
-  return {{"keys", keys_with(workload, "hotspot", {{"keys", one_key}, {"operations", 0.5}})}};
+  return {{"keys", keys_with(workload, "hotspot", {{"keys", one_key}, {"operations", share}})}};
 }
 
 Json write_edits(const std::string& value) {
