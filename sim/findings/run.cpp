@@ -167,17 +167,19 @@ class RunFindings {
   }
 
   /// Puts details last. A third finding that is no harm is shown only if all three take about seven
-  /// lines, and there is no table of causes.
+  /// lines, and there is no table of causes. A third harm gives way only to such a table.
   Findings arranged() {
     constexpr std::size_t max_length = 640;
+    constexpr std::size_t max_length_of_harms = 1150;
     const auto harms = static_cast<std::size_t>(
         std::ranges::count(std::span(found_).first(harms_told_), false, &Finding::is_detail));
     cold_sort(found_, {}, &Finding::is_detail);
     std::size_t length = causes_table(run_).rows.empty() ? 0 : max_length;
     for (std::size_t i = 0; i < found_.size(); ++i) {
       length += found_[i].text().size();
-      found_[i].is_detail = i > 0 && (found_[i].is_detail || i >= max_findings ||
-                                      (i > 1 && i >= harms && length > max_length));
+      found_[i].is_detail =
+          i > 0 && (found_[i].is_detail || i >= max_findings ||
+                    (i > 1 && length > (i < harms ? max_length_of_harms : max_length)));
     }
     for (const Finding& each : caveats_of_monitors(run_)) {
       const auto about = std::ranges::find_if(

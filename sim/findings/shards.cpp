@@ -157,10 +157,9 @@ Findings findings_of_shards(const Summary& run) {
     const bool is_idle =
         busiest.empty() || busiest[0].of != service || busiest[0].utilisation < 0.5;
     if (hot && !is_limit)
-      found.push_back(identified({.harm = hot_shard_text(*hot).substr(1),
-                                  .chart = "load",
-                                  .is_detail = is_idle && hot->reason != "hot_key"},
-                                 "hot_shard", *hot, service));
+      found.push_back(identified(
+          {.harm = hot_shard_text(*hot).substr(1), .chart = "load", .is_detail = is_idle},
+          "hot_shard", *hot, service));
     if (fan_out) found.push_back(finding(ScatterGather{service, *fan_out}));
   }
   return found;

@@ -5,6 +5,7 @@
 #include <iostream>
 #include <iterator>
 #include <set>
+#include <utility>
 
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
@@ -48,10 +49,12 @@ std::vector<std::string> with_bare_settings(const CLI::App& app,
   bool follows_argument = false;
   std::error_code error;
   const CLI::Option* taker = nullptr;  // The next word is a value of this option.
+  std::string last;
   for (const std::string& word : words) {
+    const std::string previous = std::exchange(last, word);
     // A chain may have spaces around its plus signs.
-    if (follows_argument && !word.starts_with('-') &&
-        (word.starts_with('+') || all.back().ends_with('+')) && !fs::exists(all.back(), error)) {
+    if (follows_argument && !word.starts_with('-') && (word.starts_with('+') || previous == "+") &&
+        !fs::exists(all.back(), error)) {
       all.back() += word;
       continue;
     }

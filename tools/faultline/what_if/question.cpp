@@ -513,7 +513,7 @@ findings::PageSetup Question::outline(const Scenario& scenario) const {
   const WorkloadSettings& clients = scenario.workloads.front();
   const auto timeout = std::ranges::find_if(
       phrases, [](const std::string& each) { return each.starts_with("timeout "); });
-  if (timeout != phrases.end() && !scenario.faults.empty() && clients.retry.attempts == 1 &&
+  if (timeout != phrases.end() && line_.has(Layer::incident) && clients.retry.attempts == 1 &&
       clients.client != ClientMode::driver)
     phrases.insert(timeout + 1, "no client retries");
   findings::PageSetup setup{phrases};
