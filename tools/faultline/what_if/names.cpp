@@ -308,7 +308,7 @@ std::string resolve(const Json& scenario, const std::string& name) {
     std::ranges::replace(pointer, '.', '/');
     return pointer;
   }
-  unknown_words().push_back(key);
+  if (!nearest(name, found.known)) unknown_words().push_back(key);
   throw BadValue(fmt::format("unknown setting \"{}\" ({}{})", name,
                              advice_for(scenario, name, found.known), owner_text(scenario, key)));
 }

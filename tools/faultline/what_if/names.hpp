@@ -39,7 +39,8 @@ std::string resolve(const Json& scenario, const std::string& name);
 /// BadValue.
 Json assignments_of(const Json& scenario, const std::string& pointer, const Json& value);
 
-/// These settings and metrics were asked for and not found. A refusal names their lessons.
+/// These settings and metrics were not found, and are no mere typing errors. A refusal names their
+/// lessons.
 std::vector<std::string>& unknown_words();
 
 /// Returns "hosts" for the "nodes" of a sharded preset, and any other key unchanged.

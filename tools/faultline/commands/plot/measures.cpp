@@ -6,6 +6,7 @@
 
 #include "models/catalog.hpp"
 #include "sim/core/plain_text.hpp"
+#include "sim/core/text.hpp"
 #include "sim/experiment/refuse.hpp"
 #include "sim/experiment/trials/trials.hpp"
 #include "sim/scenario/prices/pricing.hpp"
@@ -103,7 +104,7 @@ std::vector<PlotMeasure> measures_of(const Scenario& scenario, const std::string
            fmt::format("{} has no such workload or service ({})", scenario.name,
                        what_if::nearest_three(options.of, subjects)));
   std::erase(known, name);
-  what_if::unknown_words().push_back(name);
+  if (!nearest(name, known)) what_if::unknown_words().push_back(name);
   std::string owner;
   for (const Model* model : catalog()) {
     const Figures figures = model->figures(model->make_parameters().get());
