@@ -127,7 +127,7 @@ Finding finding_of_verdict(const explain::Outcomes& found) {
 }  // namespace
 
 explain::Triage triage_of(const Summary& run) {
-  const explain::Triage triage{std::ranges::any_of(whole_findings_of_run(run), tells_of_harm)};
+  explain::Triage triage{std::ranges::any_of(whole_findings_of_run(run), tells_of_harm)};
   const std::vector<summary::RunHarm> harms = harms_of(run);
   for (const summary::RunHarm& each : harms) {
     const Service& service = run.services[each.cause.service];

@@ -52,7 +52,7 @@ std::string fault_text(const summary::Fault& fault) {
                                      : fmt::format("the {}", noun);
     // The name of a host does not say what runs on it.
     const std::string service = fault.services.size() == 1 ? fault.services[0] : "";
-    return name.find(service) == std::string::npos ? name + " (" + service + ")" : name;
+    return name.find(service) == std::string::npos ? fmt::format("{} ({})", name, service) : name;
   }
   return fmt::format("the fault \"{}\"", fault.fault);
 }

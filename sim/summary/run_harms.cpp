@@ -32,7 +32,7 @@ bool starts_with_event(const Episode& episode) {
 std::string phase_of(const Episode& episode, const Summary& run) {
   const auto overlap = [&](const Summary::Phase& each) {
     const bool is_too_early = each.name == "before" && !episode.trigger.fault.empty();
-    return is_too_early ? -INFINITY
+    return is_too_early ? -HUGE_VAL
                         : std::fmin(each.to, episode.to) - std::fmax(each.from, episode.from);
   };
   return run.phases.size() < 2 ? "all" : std::ranges::max(run.phases, {}, overlap).name;

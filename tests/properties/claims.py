@@ -33,6 +33,8 @@ EXAMPLES = [
     ("6", "cassandra - --seed 47 --keys zipf --writes 50% --partition no-majority@5s+35s"
           " --load 60/s --duration 50s"),
     ("5a", "load_balancer:rule=round_robin load_balancer:rule=least_requests --slow app/0"),
+    ("5a", "mysql postgres --seed 42 --keys hot --writes 25% --regions 3 --crash 2@5s+10s"
+           " --load 60/s --duration 25s"),
     ("5a 5b", "raft raft:heartbeat=90ms --load 100/s --duration 10s"),
     ("5b", "quorum:cp - --seed 11 --keys zipf --writes 50% --regions 3 --set work=8ms --load 50/s"
            " --duration 12s"),

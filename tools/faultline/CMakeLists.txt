@@ -19,7 +19,7 @@ get_property(cold GLOBAL PROPERTY FAULTLINE_COLD_LIBRARIES)
 list(REMOVE_ITEM hot ${cold})
 set(objects ${hot} ${cold})
 list(TRANSFORM objects REPLACE "(.+)" "$<TARGET_OBJECTS:\\1>")
-add_executable(faultline ${objects} entry.cpp)
+add_executable(faultline ${objects} entry/entry.cpp)
 target_link_libraries(faultline PRIVATE command_line)
 
 # What the program reads lies beside it as when installed: bin and share in one folder.

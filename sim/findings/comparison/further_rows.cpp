@@ -115,8 +115,9 @@ class FurtherRows {
       each.always_shown = true;
       keep(each);
     }
-    const std::string slowest =
-        worst_phase(runs_, name, [](const Requests& each) { return each.latency.mean; });
+    const std::string slowest = worst_phase(runs_, name, [](const Requests& each) {
+      return each.served() < 0.25 ? 0 : each.latency.mean.value;
+    });
     // One kind of request may differ where the median of all does not.
     Quantity median = latency_quantity(runs_, {name, "latency.p50", slowest});
     median.measure(runs_);
