@@ -204,8 +204,11 @@ std::optional<Finding> finding_of_bottleneck(const Summary& run, const Episodes&
   const Busiest& first = run.bottlenecks(time)[0];
   const BusiestResource found{first, time, run.extrapolation.overloaded.contains(time),
                               run.services_without_cpu(), when_text(run, time)};
-  // A pool that is full of blocked requests is a symptom of what blocks them.
-  const auto is_blocked = [](const Episode* each) { return !each->reasons.empty(); };
+  // A pool that is full of blocked requests is a symptom of what blocks them. So is that of
+  // a consumer whose lag the diagnosis puts down to a fault, and to no limit.
+  const auto is_blocked = [&](const Episode* each) {
+    return !each->reasons.empty() || (each->of == first.of && !each->trigger.fault.empty());
+  };
   if (first.saturated && !found.overloaded_at_full_size &&
       (!first.pool.empty() || first.resource == "threads") &&
       std::ranges::any_of(episodes, is_blocked))

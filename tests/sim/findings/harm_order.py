@@ -50,6 +50,7 @@ class Order(ProgramCase):
         harm, = suffered(result)
         self.assertEqual((harm["group"], harm["quantity"]["of"]), ("backlog", "worker"))
         self.assertNotIn("episode_limit", Findings(result))
+        self.assertNotIn("busiest_resource", Findings(result))
         trend = result["page"]["timelines"][0]["trend"]
         self.assertEqual(trend["title"], "lag of worker")
         self.assertGreater(max(trend["values"]), 9)
