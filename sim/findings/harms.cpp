@@ -21,8 +21,8 @@ std::string episode_cause_text(const summary::Cause& cause, const Episode& episo
            (cause.share < 0.7
                 ? ", for " + wording::whole_percent(cause.share) + " of the affected requests"
                 : "");
-  if (std::string own = findings_of_episode(episode, false)[0].cause;
-      cause.reason == "delay" && !own.empty())
+  std::string own = cause.reason == "delay" ? findings_of_episode(episode, false)[0].cause : "";
+  if (!own.empty())
     return own.starts_with("They ") ? own.replace(0, 4, "The affected requests") : own;
   // What happened in the service that fell behind is nearer than what happened in its source.
   const auto rank = [&](const summary::Event& each) {
@@ -71,9 +71,12 @@ std::string harm_cause_text(const summary::RunHarm& harm, const Summary& run) {
     return stale_cause_text(harm.episode != nullptr && harm.episode->stale
                                 ? *harm.episode->stale
                                 : run.diagnosis.stale(harm.quantity.of));
-  const std::string text = harm.episode != nullptr ? episode_cause_text(cause, *harm.episode) : "";
-  if (harm.group != summary::HarmClass::slowness || !text.empty())
-    return harm.episode != nullptr ? text : with_setting(cause);
+  const bool is_slow = harm.group == summary::HarmClass::slowness;
+  if (harm.episode == nullptr && !is_slow) return with_setting(cause);
+  if (harm.episode != nullptr) {
+    if (std::string text = episode_cause_text(cause, *harm.episode); !is_slow || !text.empty())
+      return text;
+  }
   const summary::MetricRef usual = harm.quantity.before();
   return latency_cause_text(latency_cause(run, harm.quantity, run, usual), run, harm.quantity, run,
                             usual);

@@ -601,7 +601,8 @@ Comparison compare_runs(const ComparedRuns& runs, const std::vector<PageSetup>& 
   }
   if (!apart.runs.empty()) found.insert(found.begin(), finding(apart));
   if (found.empty()) found.push_back(no_difference(runs, answer.leading));
-  if (const auto calm = unharmed(runs); calm && found.size() < max_findings) found.push_back(*calm);
+  if (const auto calm = found.size() < max_findings ? unharmed(runs) : std::nullopt)
+    found.push_back(*calm);
   const std::size_t last = std::min(found.size(), max_findings) - 1;
   found[last].caveats += caveats_of_compared(runs);
   for (const Finding& each : own_findings(runs, setups)) found.push_back(each);

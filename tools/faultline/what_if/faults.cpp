@@ -267,8 +267,7 @@ Incident incident_of(const std::string& option, const std::string& value, const 
             fmt::format("clock of {} off by {}", names + reader.remark(), step)};
   }
   const std::string delay = colon == std::string::npos ? "100ms" : value.substr(colon + 1);
-  if (const auto times =
-          delay.ends_with('x') ? finite_number(delay.substr(0, delay.size() - 1)) : std::nullopt) {
+  if (const auto times = number_before(delay, "x")) {
     if (*times <= 1) throw BadValue("must be above 1x");
     return {{{"label", "slow " + names}, {"slow", {{"target", targets}, {"factor", 1 / *times}}}},
             fmt::format("CPU of {} {:g} times slower", names + reader.remark(), *times)};

@@ -66,8 +66,7 @@ Question::Question(const std::string& word, const std::vector<std::string>& over
     : line_(parse_line(word, overrides, compared)),
       document_(content ? *content : open(line_, compared)),
       is_resumed_(content.has_value()) {
-  if (const Edit* regions = line_.find("regions");
-      regions != nullptr && (is(Line::Source::store) || is(Line::Source::chain))) {
+  if (const Edit* regions = line_.find("regions"); regions != nullptr && is_generated()) {
     options_["/topology"] = regions->option;
     if (is(Line::Source::store) && regions_named(regions->value).size() > 1)
       assumptions_.emplace_back("clients in every region");
@@ -114,13 +113,13 @@ void Question::share_load(const std::vector<std::string>& compared) {
 }
 
 void Question::apply_settings(const std::function<void(Edit&)>& step) {
+  if (!line_.has(Layer::setting)) return;
   const Chain chain = is(Line::Source::chain) ? line_.parts : chain_in(document_.root());
   apply(Layer::setting, step);
   if (options_.contains("/services/db/replicas") && !is(Line::Source::example) && !is_valid())
     add_nodes_for_replicas();
   // A file that is valid with its settings means just what it says.
-  if (!chain.empty() && line_.has(Layer::setting) && (is(Line::Source::chain) || !is_valid()))
-    rewire(chain);
+  if (!chain.empty() && (is(Line::Source::chain) || !is_valid())) rewire(chain);
 }
 
 bool Question::is_valid() const {
@@ -230,7 +229,7 @@ void Question::set_cluster(const Edit& option) {
   if (option.name == "duration")
     return set_value({"/duration", option.value, option.layer, option.option});
   if (option.name == "regions") {
-    if (is(Line::Source::store) || is(Line::Source::chain)) return;
+    if (is_generated()) return;
     const Json& own = member_at(root, {"topology", "regions"});
     Json regions;
     for (const std::string& name : regions_named(option.value))
@@ -299,8 +298,7 @@ void Question::set_value(const Edit& setting) {
   if (pointer != setting.name && options_.contains(pointer))
     throw BadValue(fmt::format("contradicts {} (remove one)", options_[pointer]));
   document_.set(pointer, setting.value);
-  if ((is(Line::Source::store) || is(Line::Source::chain)) && pointer == "/duration" &&
-      !options_.contains("/warmup") &&
+  if (is_generated() && pointer == "/duration" && !options_.contains("/warmup") &&
       seconds(parse_duration(shown_value(document_.root()["duration"]))) < 5)
     document_.set("/warmup", "0s");
   options_[pointer] = setting.option;
@@ -421,7 +419,7 @@ void Question::finish(double timer, const std::optional<std::uint64_t>& seed) {
   if (is(Line::Source::file) && !line_.has(Layer::workload) && !line_.has(Layer::cluster) &&
       !line_.has(Layer::incident))
     return;
-  if (is(Line::Source::store) || is(Line::Source::chain)) spread_replica_reads();
+  if (is_generated()) spread_replica_reads();
   if (!is_resumed_ && !is(Line::Source::file)) spread_over_zones(document_, read());
   // Faults name the nodes and sites of a store as it was typed, whatever shards it gets here.
   const Scenario unsharded = read();

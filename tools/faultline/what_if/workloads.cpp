@@ -18,12 +18,6 @@
 namespace faultline::what_if {
 namespace {
 
-/// The number before one of these letters, as in "3x"; none if the text is something else.
-std::optional<double> number_before(const std::string& text, const char* letters) {
-  if (text.size() < 2 || text.find_first_of(letters) != text.size() - 1) return std::nullopt;
-  return finite_number(text.substr(0, text.size() - 1));
-}
-
 /// "2000", "2k" or "1M".
 std::optional<double> abbreviated_number(const std::string& text) {
   if (const auto number = number_before(text, "kK")) return *number * 1e3;
@@ -146,6 +140,11 @@ Json edits_within(const std::string& option, const std::string& value,
 }
 
 }  // namespace
+
+std::optional<double> number_before(const std::string& text, const char* letters) {
+  if (text.size() < 2 || text.find_first_of(letters) != text.size() - 1) return std::nullopt;
+  return finite_number(text.substr(0, text.size() - 1));
+}
 
 Json workload_edits(const std::string& option, const std::string& value, const Scenario& scenario) {
   Json edits = Json::object();
