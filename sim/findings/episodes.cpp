@@ -309,7 +309,7 @@ class EpisodeWording {
 
   /// "db/1 was elected leader 2.40 s after the fault began"
   std::string event_text(const Event& event) const {
-    if (!event.at.known()) return with_setting(event);
+    if (!event.at.known() || (event.times > 5 && has_setting(event))) return with_setting(event);
     if (symptom_.outage == 0 || has_setting(event) || trigger_.faults.size() > 1)
       return "at " + instant_text(event.at) + ", " + with_setting(event);
     return fmt::format("{} {} after the fault began", event.text,

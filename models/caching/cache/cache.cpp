@@ -101,7 +101,9 @@ void Cache::expects(Key key) const {
 
 /// What no entry can answer: a write, a scan, or anything at a node that holds nothing.
 Task<Response> Cache::pass_on(const Request& request) {
-  return parameters_.passes_on || request.reads() ? store_->call(request) : write(request);
+  const bool leaves_entries =
+      parameters_.passes_on || parameters_.writes == Writes::past || request.reads();
+  return leaves_entries ? store_->call(request) : write(request);
 }
 
 // ---- reads --------------------------------------------------------------------------------------

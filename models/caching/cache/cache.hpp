@@ -88,7 +88,7 @@
 namespace faultline::cache {
 
 enum class Reads : std::uint8_t { through, aside };
-enum class Writes : std::uint8_t { around, through, back };
+enum class Writes : std::uint8_t { around, through, back, past };
 
 /// Ways to be broken on purpose, out of reach of scenarios: tests have to notice.
 enum class Flaw : std::uint8_t {

@@ -30,7 +30,9 @@ const ParameterTable<Parameters>& Cache::parameters() {
              {{"write_around", Writes::around, "write to the store and invalidate the entry"},
               {"write_through", Writes::through, "write to the store, then update the entry"},
               {"write_back", Writes::back,
-               "acknowledge at once and flush to the store later; a crash loses the write"}}),
+               "acknowledge at once and flush to the store later; a crash loses the write"},
+              {"pass_through", Writes::past,
+               "write to the store, and keep the old entry until it expires"}}),
       integer("entries", &Parameters::entries,
               "capacity of a node in entries; 10000 if it has no `memory` either")
           .between(1, 100'000'000),
@@ -167,6 +169,10 @@ class Settler {
     needs_store("filter_keys", parameters_.filter_keys.has_value());
     needs_store("keeps_sessions", parameters_.keeps_sessions);
     needs_store("summaries", parameters_.summaries.has_value());
+    if (parameters_.call.timeout != CallSettings().timeout) {
+      out_.notes.emplace_back(
+          R"(its "timeout" has no effect with cache_aside (set "cache_timeout" on the application))");
+    }
   }
 
   void check_lifetimes() {

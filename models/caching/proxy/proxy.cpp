@@ -1,5 +1,9 @@
 #include "models/caching/proxy/proxy.hpp"
 
+#include <algorithm>
+#include <utility>
+
+#include "sim/model/obstacle.hpp"
 #include "sim/model/unheeded.hpp"
 
 namespace faultline::proxy {
@@ -14,6 +18,9 @@ cache::Parameters usual() {
 
 const ParameterTable<Parameters>& Proxy::parameters() {
   static const ParameterTable<Parameters> table{
+      duration("reconnect_delay", &Parameters::reconnect_delay,
+               "after a failed connect, requests fail at once for this long; off by default "
+               "(PgBouncer: server_login_retry)"),
       included(&Parameters::cache, cache::Cache::parameters()),
   };
   return table;
@@ -41,6 +48,36 @@ void Proxy::settle(Parameters& parameters, const ServiceView& service, Settlemen
                     "has no effect on a proxy that does not cache (set entries or memory)", out);
   }
   Cache::settle(cache, service, out);
+}
+
+Task<Response> Proxy::serve(Request request) {
+  return reconnect_delay_ ? serve_if_connected(std::move(request))
+                          : Cache::serve(std::move(request));
+}
+
+Task<Response> Proxy::serve_if_connected(Request request) {
+  if (context_.elapsed() < reconnects_at_) co_return refused(Error::unavailable);
+  Response response = co_await Cache::serve(std::move(request));
+  const auto refuses = [this](EndpointId server) {
+    return context_.endpoint().world().endpoint(server).refuses_connections();
+  };
+  if (response.error == Error::unavailable && context_.elapsed() >= reconnects_at_ &&
+      std::ranges::any_of(context_.service().upstreams.front().nodes, refuses)) {
+    reconnects_at_ = context_.elapsed() + *reconnect_delay_;
+  }
+  co_return response;
+}
+
+Obstacle Proxy::obstacle(const Inquiry& inquiry) const {
+  static constexpr ObstacleKind waits{
+      "reconnect_delay", "{service} had failed to connect, and waited before it tried again"};
+  if (context_.elapsed() >= reconnects_at_) return {};
+  // While the upstream is still out, the delay costs nothing.
+  const auto& servers = context_.service().upstreams.front().nodes;
+  Obstacle found = Inquiry{inquiry.world, inquiry.request, context_.self()}.obstacle_among(servers);
+  if (!found) return {&waits, "reconnect_delay", "1s"};
+  if (found.behind == no_endpoint) found.behind = servers.front();
+  return found;
 }
 
 }  // namespace faultline::proxy

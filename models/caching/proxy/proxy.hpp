@@ -37,6 +37,7 @@ cache::Parameters usual();
 
 struct Parameters {
   cache::Parameters cache = usual();
+  std::optional<Duration> reconnect_delay{};
 };
 
 class Proxy final : public cache::Cache {
@@ -59,7 +60,17 @@ class Proxy final : public cache::Cache {
     return Cache::serves(parameters.cache, kind) || (of_many && parameters.cache.passes_on);
   }
 
-  Proxy(Context& context, const Parameters& parameters) : Cache(context, parameters.cache) {}
+  Proxy(Context& context, const Parameters& parameters)
+      : Cache(context, parameters.cache), reconnect_delay_(parameters.reconnect_delay) {}
+
+  Task<Response> serve(Request request) override;
+  Obstacle obstacle(const Inquiry& inquiry) const override;
+
+ private:
+  Task<Response> serve_if_connected(Request request);
+
+  const std::optional<Duration> reconnect_delay_;
+  Time reconnects_at_{};
 };
 
 }  // namespace faultline::proxy

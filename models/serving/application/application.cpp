@@ -58,7 +58,8 @@ ClientSettings Application::client_settings(std::size_t position) const {
   for (const NamedList<Step>& endpoint : parameters_.endpoints) {
     for_each_step(endpoint.items, [&](const Step& step) {
       if (step.route != position) return;
-      longest = std::max(longest, options_of(step, parameters_.call).timeout);
+      longest =
+          std::max(longest, options_of(step, parameters_.call, parameters_.cache_timeout).timeout);
     });
   }
   return settings;
@@ -312,9 +313,11 @@ Task<Application::Status> Application::run_once(const Step& step, Flow& flow, Sc
       branches.push_back(run_alone(branch, flow, scope, last));
     status = co_await join(std::move(branches));
   } else {
+    const Time asked = context_.elapsed();
     if (Caller* const caller = direct_caller(step, scope)) {
       SentRequest sent = begin_request(step, flow, scope, last);
-      RpcCall call(*caller, sent.request, options_of(step, parameters_.call));
+      RpcCall call(*caller, sent.request,
+                   options_of(step, parameters_.call, parameters_.cache_timeout));
       const Response& response = co_await call;
       status = end_request(step, flow, scope, last, sent, response);
     } else {
@@ -329,7 +332,7 @@ Task<Application::Status> Application::run_once(const Step& step, Flow& flow, Sc
     if (status.hit && !step.on_hit.empty()) {
       status = co_await run_steps(step.on_hit, flow, scope, last);
     } else if (!status.hit && !step.on_miss.empty() && (!status.failed() || goes_on)) {
-      if (status.failed() && step.caches) emit(failed_cache_read);
+      if (status.failed() && step.caches) report_failed_cache_read(step, asked);
       status = co_await run_miss(step, flow, scope, last);
     }
   }
@@ -343,6 +346,16 @@ Task<Application::Status> Application::run_once(const Step& step, Flow& flow, Sc
   flow.degraded = true;
   emit(EventKind::answer_degraded, flow.request.key);
   co_return Status{};
+}
+
+/// A timeout is reported at most once a second, because each report is kept.
+void Application::report_failed_cache_read(const Step& step, Time asked) {
+  emit(failed_cache_read);
+  const Time now = context_.elapsed();
+  const Duration timeout = options_of(step, parameters_.call, parameters_.cache_timeout).timeout;
+  if (step.timeout || now - asked < timeout || now < next_cache_report_) return;
+  next_cache_report_ = now + std::chrono::seconds(1);
+  emit(cache_timed_out, static_cast<std::uint64_t>(timeout / std::chrono::milliseconds(1)));
 }
 
 }  // namespace faultline::application

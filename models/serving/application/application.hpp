@@ -67,6 +67,7 @@ struct Parameters {
   std::optional<std::int64_t> pool_size;
   std::optional<std::string> pools;
   std::optional<Duration> pool_timeout;
+  std::optional<Duration> cache_timeout;
   CallSettings call;
   Flaw flaw = Flaw::none;
 
@@ -105,6 +106,12 @@ inline constexpr Reason failed_cache_reads{Reason::Role::amplifier,
                                            "failed cache reads of {service}"};
 inline constexpr EventKind failed_cache_read =
     EventKind{"cache read failed"}.with(failed_cache_reads);
+
+inline constexpr Reason cache_timeouts{
+    Reason::Role::change,
+    "{service} gave up on its cache after {number} ms, and went on without it", "cache_timeout",
+    "x0.2"};
+inline constexpr EventKind cache_timed_out = EventKind{"cache timed out"}.with(cache_timeouts);
 
 /// The body of a successful response that says no, such as "sold out".
 struct Rejection {};
@@ -234,6 +241,7 @@ class Application final : public ModelNode<Application>, public Stateless {
                                const Request& request);
   Task<Response> call_pooled(const Step& step, const Flow& flow, Request request);
   Duration pool_timeout(const Step& step, const Flow& flow) const;
+  void report_failed_cache_read(const Step& step, Time asked);
   bool is_hit(const Step& step, const Request& request, const Response& response) const;
   void remember_version(const Step& step, Flow& flow, Key key, Value version) const;
   std::optional<StoreLog::Store> store_of(const Step& step) const;
@@ -258,6 +266,7 @@ class Application final : public ModelNode<Application>, public Stateless {
   Task<Status> load_with_lease(const Step& step, Flow& flow, Scope scope, LastRow& last);
 
   const Parameters& parameters_;
+  Time next_cache_report_{};
   serving::Server server_;
   std::deque<UpstreamClient> clients_;  ///< by route
   /// In flight, by Step::number and key.

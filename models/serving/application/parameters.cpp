@@ -178,6 +178,10 @@ const ParameterTable<Parameters>& Application::parameters() {
                "how long a step waits for a pooled connection before it fails as overloaded; "
                "half its `timeout` by default (HikariCP: connectionTimeout)")
           .live(),
+      duration("cache_timeout", &Parameters::cache_timeout,
+               "timeout of each call to a cache; by default 100ms, or `timeout` if that is less")
+          .above(Duration::zero())
+          .live(),
       included(&Parameters::call, call_parameters()),
   };
   return table;
@@ -215,7 +219,8 @@ void Application::settle(Parameters& parameters, const ServiceView&, Settlement&
 }
 
 Figures Application::figures(const Parameters& parameters) {
-  std::vector<const EventKind*> kinds{&background_failure, &store_miss, &failed_cache_read};
+  std::vector<const EventKind*> kinds{&background_failure, &store_miss, &failed_cache_read,
+                                      &cache_timed_out};
   for (const EventKind& kind : parameters.metrics->kinds) kinds.push_back(&kind);
   if (parameters.limits_recursion) kinds.push_back(&recursion_limit_hit);
   if (!effects_of(parameters.endpoints).empty()) {

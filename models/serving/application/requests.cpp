@@ -109,8 +109,8 @@ void Application::add_query_cost(const Step& step, Request& request) {
 }
 
 Duration Application::pool_timeout(const Step& step, const Flow& flow) const {
-  const Duration timeout =
-      parameters_.pool_timeout.value_or(options_of(step, parameters_.call).timeout / 2);
+  const Duration timeout = parameters_.pool_timeout.value_or(
+      options_of(step, parameters_.call, parameters_.cache_timeout).timeout / 2);
   if (!parameters_.call.deadlines) return timeout;
   return std::min(timeout, flow.request.deadline - context_.elapsed());
 }
@@ -121,7 +121,8 @@ Task<Response> Application::call_upstream(const Step& step, const Flow& flow, co
   if (clients_[route].pool() != nullptr && !scope.holds(route)) {
     return call_pooled(step, flow, request);
   }
-  return clients_[route].call(request, options_of(step, parameters_.call));
+  return clients_[route].call(request,
+                              options_of(step, parameters_.call, parameters_.cache_timeout));
 }
 
 /// A call keeps its connection over its retries.
@@ -131,7 +132,8 @@ Task<Response> Application::call_pooled(const Step& step, const Flow& flow, Requ
   const bool acquired = co_await pool.acquire(pool_timeout(step, flow));
   if (!acquired) co_return refused(Error::overloaded);
   const std::uint32_t hold = pool.begin_hold();
-  Response response = co_await clients_[route].call(request, options_of(step, parameters_.call));
+  Response response = co_await clients_[route].call(
+      request, options_of(step, parameters_.call, parameters_.cache_timeout));
   pool.release(hold);
   co_return response;
 }

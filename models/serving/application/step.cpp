@@ -101,7 +101,7 @@ const ParameterList& step_parameters() {
       boolean("optional", &Step::optional,
               "if the step fails, go on without it; the response counts as degraded"),
       duration("timeout", &Step::timeout,
-               "of one attempt; by default the service's, and at most 100ms for a cache")
+               "of one attempt; by default the service's `timeout` or `cache_timeout`")
           .above(Duration::zero()),
       integer("attempts", &Step::attempts,
               "maximum attempts, also of a write that may have happened; the service's by default")
@@ -119,9 +119,11 @@ std::optional<std::string> GivenAction::part() const {
   return slash == std::string::npos ? std::nullopt : std::optional(target->substr(slash + 1));
 }
 
-CallOptions options_of(const Step& step, const CallSettings& call) {
-  constexpr Duration cache_timeout = std::chrono::milliseconds(100);
-  const Duration usual = step.caches ? std::min(call.timeout, cache_timeout) : call.timeout;
+CallOptions options_of(const Step& step, const CallSettings& call,
+                       std::optional<Duration> cache_timeout) {
+  constexpr Duration usual_for_cache = std::chrono::milliseconds(100);
+  const Duration usual =
+      step.caches ? cache_timeout.value_or(std::min(call.timeout, usual_for_cache)) : call.timeout;
   return {step.timeout.value_or(usual),
           step.attempts ? static_cast<int>(*step.attempts) : call.retry.attempts,
           (call.retry_writes || step.attempts) && !step.is_conditional()};

@@ -17,6 +17,9 @@ namespace {
 /// Refuses requests while no server is in rotation.
 constexpr ResourceKind rotation{"rotation", "list of healthy servers", resources::guard};
 
+/// HAProxy's pause before it connects to the same server again.
+constexpr Duration turn_around = std::chrono::seconds(1);
+
 FleetSettings fleet_settings(const Parameters& parameters) {
   return {.check = parameters.check,
           .failures = parameters.eject_after,
@@ -24,7 +27,8 @@ FleetSettings fleet_settings(const Parameters& parameters) {
           .most_ejected = parameters.most_ejected,
           .slow_start = parameters.slow_start,
           .overprovisioning = parameters.overprovisioning,
-          .panic_threshold = parameters.panic_threshold.value_or(0)};
+          .panic_threshold = parameters.panic_threshold.value_or(0),
+          .bans = parameters.on_refused.has_value()};
 }
 
 /// The servers with their weights, in tiers as seen from here: this zone, the rest of this region,
@@ -64,12 +68,13 @@ std::uint64_t bond_of_connection(std::uint32_t connection) {
 /// The way of one request through the servers.
 class Backend::Turn final : public Candidates {
  public:
-  [[gnu::flatten]] Turn(Backend& backend, const Request& request)
-      : backend_(backend), request_(request) {
+  [[gnu::flatten]] Turn(Backend& backend, const Request& request, Time client_leaves)
+      : backend_(backend), request_(request), client_leaves_(client_leaves) {
     asked_.reserve(2);
   }
 
   std::optional<EndpointId> next() override {
+    if (!asked_.empty() && reaction() == Reaction::same) return begin_at(asked_.back());
     const auto server = backend_.choose(request_, asked_);
     if (!server) {
       Resource(backend_.context_.endpoint(), rotation, 0, backend_.upstream_.nodes.front())
@@ -83,10 +88,20 @@ class Backend::Turn final : public Candidates {
   }
 
   bool can_fail_over() const override {
-    if (was_reset_ && !backend_.parameters_.retry_reads) return false;
-    backend_.follow_registration();
-    const auto avoided = backend_.avoided(asked_);
-    return backend_.caller_.health() != nullptr && backend_.fleet_.any_in_rotation_but(avoided);
+    if (reaction() != Reaction::next) return false;
+    const bool knows_refusals = backend_.caller_.health() != nullptr || rules().on_refused;
+    return knows_refusals && has_other_server();
+  }
+
+  std::optional<Duration> retry_after() override {
+    if (!rules().on_refused && failure_ <= Failure::reset) return Duration::zero();
+    if (reaction() == Reaction::same) return turn_around;
+    if (reaction() != Reaction::next) return std::nullopt;
+    // A proxy asks no server twice, and does not repeat a write that a server has answered.
+    const bool repeats_write =
+        failure_ == Failure::error && !request_.reads() && !rules().call.retry_writes;
+    if (rules().on_refused && (repeats_write || !has_other_server())) return std::nullopt;
+    return Duration::zero();
   }
 
   void ended(EndpointId node, Ending ending, Duration took) override {
@@ -97,17 +112,54 @@ class Backend::Turn final : public Candidates {
     if (!backend_.connections_) backend_.fleet_.remove_task(server);
     // Nobody knows what became of it.
     if (ending == Ending::overtaken || ending == Ending::not_asked) return;
-    was_reset_ = ending == Ending::silent && was_accepted_;
+    if (ending != Ending::well) failure_ = failure_of(ending);
+    if (ending == Ending::silent && failure_ == Failure::client_left) return;
     const bool connected = backend_.connections_ || request_.particulars().streamed;
     if (ending != Ending::silent) {
       backend_.heard_[server] = backend_.now();
     } else if (connected && backend_.heard_[server] <= backend_.now() - took) {
       backend_.lose(request_, server);
     }
-    backend_.answered(server, ending == Ending::well, took);
+    if (ending == Ending::well || reaction() != Reaction::pass)
+      backend_.answered(server, ending == Ending::well, took);
   }
 
  private:
+  enum class Failure : std::uint8_t { none, refused, reset, timeout, error, client_left };
+
+  const Parameters& rules() const { return backend_.parameters_; }
+
+  Failure failure_of(Ending ending) const {
+    if (ending == Ending::refused) return Failure::error;
+    if (backend_.now() >= client_leaves_) return Failure::client_left;
+    if (backend_.now() >= request_.deadline) return Failure::timeout;
+    return was_accepted_ ? Failure::reset : Failure::refused;
+  }
+
+  Reaction reaction() const {
+    switch (failure_) {
+      case Failure::none:
+        return Reaction::next;
+      case Failure::reset:
+        if (!rules().retry_reads) return Reaction::fail;
+        [[fallthrough]];
+      case Failure::refused:
+        return rules().on_refused.value_or(Reaction::next);
+      case Failure::timeout:
+        return rules().on_timeout;
+      case Failure::error:
+        return rules().on_error;
+      case Failure::client_left:
+        break;
+    }
+    return Reaction::pass;
+  }
+
+  bool has_other_server() const {
+    backend_.follow_registration();
+    return backend_.fleet_.any_in_rotation_but(backend_.avoided(asked_));
+  }
+
   std::optional<EndpointId> begin_at(std::optional<ServerNumber> server) {
     if (!server) return std::nullopt;
     asked_.push_back(*server);
@@ -120,10 +172,11 @@ class Backend::Turn final : public Candidates {
 
   Backend& backend_;
   const Request& request_;
+  const Time client_leaves_;
   std::vector<ServerNumber, PoolAllocator<ServerNumber>> asked_;
   // Of the latest attempt.
   bool was_accepted_ = false;  ///< its connection was not refused
-  bool was_reset_ = false;     ///< and then the server did not answer
+  Failure failure_ = Failure::none;
 };
 
 Backend::Backend(Context& context, const Upstream& upstream, const Parameters& parameters,
@@ -147,8 +200,11 @@ Backend::Backend(Context& context, const Upstream& upstream, const Parameters& p
 
 Task<Response> Backend::serve(Request request) {
   co_await context_.compute(parameters_.work.sample_duration(context_.random()));
-  Turn turn(*this, request);
+  const Time client_leaves =
+      parameters_.on_client_close == OnClientClose::close ? request.deadline : never;
+  Turn turn(*this, request, client_leaves);
   RpcCall call(caller_, request, caller_.usual_options(), &turn);
+  call.give_up_at(client_leaves);
   const Response& response = co_await call;
   const Bytes data = request.size + (response.with_value ? response.size : 0);
   const Duration copying = work_for_size(parameters_.work_per_kb, data);
@@ -312,7 +368,15 @@ Task<> Backend::keep_checking(ServerNumber server) {
       const Time sent = now();
       std::optional<bool> wants_requests;
       Error error = Error::none;
-      if (parameters_.checks_deeply()) {
+      const World& world = context_.endpoint().world();
+      const Endpoint& checked = world.endpoint(upstream_.nodes[server]);
+      // The server's kernel refuses or accepts a connection without its process.
+      const bool is_reached = world.connected(context_.self(), checked.id());
+      if (is_reached && checked.refuses_connections()) {
+        error = Error::connection_refused;
+      } else if (is_reached && parameters_.check_tcp && checked.up()) {
+        wants_requests = true;
+      } else if (parameters_.checks_deeply()) {
         error = co_await call_endpoint(server);
         if (error == Error::none) wants_requests = true;
       } else {

@@ -11,6 +11,7 @@
 #include "models/serving/load_balancer/sessions.hpp"
 #include "sim/components/rpc/caller.hpp"
 #include "sim/model/context.hpp"
+#include "sim/model/obstacle.hpp"
 
 namespace faultline::load_balancer {
 
@@ -25,6 +26,8 @@ class Backend {
   /// Does the balancer's own work, and calls a server.
   Task<Response> serve(Request request);
   bool any_fit();
+  /// Why a client's request finds no server, or why the balancer's own went to one that is away.
+  Obstacle obstacle(const Inquiry& inquiry) const;
   void reconfigure();
   /// Whoever had opened this connection to the balancer has closed it.
   void hung_up(std::uint32_t connection);

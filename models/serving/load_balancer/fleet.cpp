@@ -206,22 +206,24 @@ std::optional<Duration> Fleet::answered(ServerNumber server, bool well, Duration
   const Tiers& tiers = state.registration.canary ? canary_tiers_ : tiers_;
   tiers[state.place.tier].rule->answered(server, took, now);
   if (well) {
-    state.failures = 0;
+    if (!settings_.bans || now - state.failed_at > settings_.eject_for) state.failures = 0;
     // It has been good for as long as it was away: the past is forgotten.
     if (now - state.back_at > settings_.eject_for * state.ejections) state.ejections = 0;
     return std::nullopt;
   }
   if (!settings_.failures || state.ejected) return std::nullopt;
+  state.failed_at = now;
   if (++state.failures < *settings_.failures) return std::nullopt;
   const auto servers = std::ranges::count_if(
       states_, [](const State& each) { return each.registration.registered; });
   const double most = settings_.most_ejected * static_cast<double>(servers);
-  if (static_cast<double>(ejected_ + 1) > most) return std::nullopt;
+  if (static_cast<double>(ejected_ + 1) > most || (settings_.bans && servers == 1))
+    return std::nullopt;
   ++ejected_;
   state.ejected = true;
   state.failures = 0;
   update(server, now);
-  return settings_.eject_for * ++state.ejections;
+  return settings_.eject_for * (settings_.bans ? 1 : ++state.ejections);
 }
 
 bool Fleet::readmit(ServerNumber server, Time now) {

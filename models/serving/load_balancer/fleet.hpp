@@ -39,6 +39,9 @@ struct FleetSettings {
   Duration slow_start{0};
   double overprovisioning = 1.4;
   double panic_threshold = 0;
+  /// Ejects as nginx does: failures count for `eject_for` whatever succeeds between them, every
+  /// ejection is equally long, and a lone server is never ejected.
+  bool bans = false;
 };
 
 class Fleet {
@@ -69,6 +72,7 @@ class Fleet {
 
   bool fit(ServerNumber server) const { return states_[server].fit; }
   bool any_fit() const;
+  bool any_ejected() const { return ejected_ > 0; }
   bool fails_open() const { return fails_open_; }
   bool in_rotation(ServerNumber server) const {
     return fails_open_ ? is_usable(states_[server]) : fit(server);
@@ -103,6 +107,7 @@ class Fleet {
     std::int64_t failures = 0;   ///< in a row
     std::int64_t ejections = 0;  ///< in a row
     Time back_at{};
+    Time failed_at{};
   };
   struct Tier {
     std::unique_ptr<Rule> rule;

@@ -97,6 +97,10 @@ void LoadBalancer::reconfigure() {
   for (const auto& backend : backends_) backend->reconfigure();
 }
 
+Obstacle LoadBalancer::obstacle(const Inquiry& inquiry) const {
+  return backends_[parameters_.ways.choose(inquiry.request)]->obstacle(inquiry);
+}
+
 bool LoadBalancer::ready() const {
   return std::all_of(backends_.begin(), backends_.end(),
                      [](const auto& backend) { return backend->any_fit(); });

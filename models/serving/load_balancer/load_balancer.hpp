@@ -18,6 +18,9 @@
 //    their users.
 //
 // 3. Who is fit: health checks, ejection, draining, slow start, and the nearest first: fleet.hpp.
+//    A real proxy has one rule for each way in which an attempt can fail: the connection is
+//    refused, it times out, the server answers with an error, or the client leaves. See
+//    Backend::Turn.
 //
 // 4. Who balances the balancer? It is a service like any other, with several nodes. If they are
 //    *active-active*, clients ask the nearest, or all of several equally near ones.
@@ -73,6 +76,7 @@ class LoadBalancer : public ModelNode<LoadBalancer>, public Stateless {
   bool ready() const override;
   void hung_up(std::uint32_t connection) override;
   void reconfigure() override;
+  Obstacle obstacle(const Inquiry& inquiry) const override;
 
  private:
   Task<Response> refuse_too_large();

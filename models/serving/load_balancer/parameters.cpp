@@ -78,6 +78,8 @@ const ParameterTable<Parameters>& LoadBalancer::parameters() {
              "(Envoy: overprovisioning factor)")
           .between(1, 100),
       included(&Parameters::check, health_parameters(), "check_"),
+      boolean("check_tcp", &Parameters::check_tcp,
+              "a health check only opens a connection, which succeeds while the process is frozen"),
       text("check_endpoint", &Parameters::check_endpoint,
            "the endpoint that a health check calls, or \"get\" if the servers have none; by "
            "default, or if empty, a check only asks whether the server is up (ALB: "
@@ -135,6 +137,24 @@ const ParameterTable<Parameters>& LoadBalancer::parameters() {
       boolean("retry_reads", &Parameters::retry_reads,
               "a read in flight at a server that dies goes to another one at once; otherwise it "
               "fails, unless retry_attempts allows a retry"),
+      choice("on_refused", &Parameters::on_refused,
+             "what follows a refused connection; by default `client` decides",
+             {{"next", Reaction::next, "each other server is tried once (nginx)"},
+              {"same", Reaction::same,
+               "the same server is tried 1 s later, up to retry_attempts (HAProxy)"},
+              {"fail", Reaction::fail, "the request fails (ALB)"}}),
+      choice("on_timeout", &Parameters::on_timeout, "what follows a timeout",
+             {{"next", Reaction::next, "another server is tried, up to retry_attempts"},
+              {"fail", Reaction::fail, "the request fails"}}),
+      choice("on_error", &Parameters::on_error, "what follows an error response",
+             {{"next", Reaction::next, "another server is tried, up to retry_attempts"},
+              {"fail", Reaction::fail, "the client gets it, and it counts towards eject_after"},
+              {"pass", Reaction::pass, "the client gets it, and the server is not blamed"}}),
+      choice("on_client_close", &Parameters::on_client_close,
+             "what follows when the client gives up",
+             {{"wait", OnClientClose::wait, "the request keeps its connections until it ends"},
+              {"close", OnClientClose::close,
+               "both connections are closed, and the server is not blamed (nginx: 499)"}}),
       included(&Parameters::call, call_parameters()),
   };
   return table;
@@ -163,6 +183,9 @@ class Settler {
     if (parameters_.regional == true) note_regions();
     if (parameters_.checks_deeply() && !parameters_.check.every) {
       problem("check_endpoint", "has no effect without health checks (set check_every)");
+    }
+    if (parameters_.check_tcp && parameters_.checks_deeply()) {
+      problem("check_tcp", "a check that only connects cannot call check_endpoint (remove one)");
     }
     if (parameters_.hash_by == HashBy::key && !keeps_clients(parameters_.rule)) {
       problem("hash_by",
@@ -286,6 +309,16 @@ class Settler {
 }  // namespace
 
 void LoadBalancer::settle(Parameters& parameters, const ServiceView& service, Settlement& out) {
+  const auto has_replicas = [](const Upstream& each) {
+    return each.keeper == each.name && each.nodes.size() > 1;
+  };
+  if (parameters.on_refused && std::ranges::any_of(service.upstreams, has_replicas)) {
+    out.notes.emplace_back(
+        "in front of a replicated store it avoids failed nodes as a driver does, whatever "
+        "on_refused says");
+    parameters.on_refused.reset();
+  }
+  parameters.call.has_own_failover = parameters.on_refused.has_value();
   settle_calls(parameters.call, out);
   Settler(parameters, service, out).check();
 }

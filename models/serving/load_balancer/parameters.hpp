@@ -21,6 +21,15 @@ enum class HashBy : std::uint8_t { session, key };
 enum class Prefer : std::uint8_t { nobody, zone, region };
 enum class Pair : std::uint8_t { active_active, active_passive };
 
+/// What follows an attempt that has failed.
+enum class Reaction : std::uint8_t {
+  next,  ///< Another server is tried.
+  same,  ///< The same server is tried again.
+  fail,  ///< The request fails.
+  pass   ///< Likewise, but the failure does not count against the server.
+};
+enum class OnClientClose : std::uint8_t { wait, close };
+
 class DependencyOutage;
 
 /// See LoadBalancer::parameters() for meanings, ranges and defaults in words.
@@ -42,6 +51,7 @@ struct Parameters {
   double overprovisioning = 1.4;
 
   HealthSettings check;
+  bool check_tcp = false;
   std::optional<std::string> check_endpoint;
   /// By upstream, where that endpoint depends on other services.
   std::map<std::string, std::shared_ptr<const DependencyOutage>> dependency_outages;
@@ -60,6 +70,10 @@ struct Parameters {
   std::optional<std::int64_t> max_connections;
   std::optional<Bytes> max_value_size;
   bool retry_reads = true;
+  std::optional<Reaction> on_refused;
+  Reaction on_timeout = Reaction::next;
+  Reaction on_error = Reaction::next;
+  OnClientClose on_client_close = OnClientClose::wait;
   CallSettings call;
 
   bool checks_deeply() const { return check_endpoint && !check_endpoint->empty(); }

@@ -37,7 +37,7 @@
 namespace faultline::rate_limiter {
 
 enum class Whose : std::uint8_t { client, key, all };
-enum class Counters : std::uint8_t { apart, told, asked };
+enum class Counters : std::uint8_t { apart, told, asked, per_node };
 
 /// See parameters() for meanings, ranges and defaults in words.
 struct Parameters {

@@ -68,8 +68,8 @@ Caller::Caller(Endpoint& client, RandomStream& backoff, const Upstream& upstream
   if (breaker_) breaker_meter_ = std::make_unique<Resource>(client, resources::breaker, 0, peer_);
   if (upstream.model != nullptr) driver_ = upstream.model->make_driver(client, upstream);
   is_token_aware_ = upstream.library != nullptr && upstream.library->is_token_aware();
-  if (settings.client == ClientMode::driver && upstream.library != nullptr &&
-      !(is_token_aware_ && may_hedge({}))) {
+  if (settings.has_own_failover) return;
+  if (settings.client == ClientMode::driver && upstream.library != nullptr) {
     library_ = is_token_aware_ ? connect_to_replicas(client, upstream)
                                : ClientLibrary::make(*upstream.library, client, upstream.nodes);
   } else if (settings.client != ClientMode::naive && !alone_) {

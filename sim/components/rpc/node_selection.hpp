@@ -34,6 +34,8 @@ class Candidates {
   virtual bool redirected(Request& /*request*/, const MapNews& /*update*/) { return false; }
   /// The node that was asked has forwarded the request to `leader`.
   virtual void forwarded_to(EndpointId /*leader*/) {}
+  /// The pause, beyond the backoff, before the failed attempt is retried. None forbids the retry.
+  virtual std::optional<Duration> retry_after() { return Duration::zero(); }
 };
 
 /// What a driver does: it asks the leader if it knows one, else the node that its rule gives, and

@@ -103,7 +103,7 @@ void RpcCall::on_first_attempt(Waiter& call) {
     if (caller_.under_way_ >= *settings.bulkhead) return false;
   }
   caller_.count_in_flight(1);
-  request_.sees_resets = settings.client != ClientMode::naive;
+  request_.sees_resets = settings.client != ClientMode::naive || settings.has_own_failover;
   if (caller_.is_token_aware_ && !request_.reads())
     request_.set(&Particulars::timestamp, caller_.endpoint_.machine().clock(now()));
   if (settings.deadlines) deadline_ = request_.deadline;
@@ -246,7 +246,7 @@ void RpcCall::record_failure(const Sent& sent, const Response* response) {
       bool has_room = caller_.windows_.enter(*node);
       if (!has_room) has_room = co_await wait_for_window(*node);
       if (has_room) {
-        co_await attempt(*node);
+        co_await attempt(*node, attempt_timeout());
         if (const Response* success = end_attempt()) co_return *success;
       } else {
         candidates_->ended(*node, Ending::not_asked, now() - begun);
@@ -260,10 +260,11 @@ void RpcCall::record_failure(const Sent& sent, const Response* response) {
     replies_.reset();
     if (permit_) caller_.report(*permit_, false);
     if (at_once) continue;
-    if (attempts++ >= options_.attempts || !may_retry()) break;
+    const std::optional<Duration> pause = candidates_->retry_after();
+    if (!pause || attempts++ >= options_.attempts || !may_retry()) break;
     emit(EventKind::call_retried);
     if (!backoff) backoff.emplace(caller_.settings_.retry);
-    if (const Duration wait = backoff->next(caller_.random_); wait > Duration::zero()) {
+    if (const Duration wait = *pause + backoff->next(caller_.random_); wait > Duration::zero()) {
       co_await Sleep(caller_.endpoint_, caller_.endpoint_.machine().real(wait), resources::backoff);
     }
   }
@@ -287,7 +288,7 @@ Task<Response> RpcCall::hold_for_leader(Duration limit) {
   for (auto node = next_node(); node; node = hops > 0 ? node : next_node()) {
     bool lacks_leader = false;
     if (hops == 0 && caller_.may_hedge(request_)) {
-      co_await attempt(*node);
+      co_await attempt(*node, attempt_timeout());
     } else {
       const bool all_up = !caller_.health_ || caller_.health_->down().empty();
       const EndpointId server = all_up ? *node : leader_known_to(caller_.endpoint_, *node);
@@ -338,12 +339,11 @@ Task<bool> RpcCall::wait_for_window(EndpointId node) {
 }
 
 /// Sends to `node`, and to a second one if the two are tied or the first takes too long.
-Task<> RpcCall::attempt(EndpointId node) {
+Task<> RpcCall::attempt(EndpointId node, Duration timeout) {
   const CallSettings& settings = caller_.settings_;
-  const Duration timeout = attempt_timeout();
   const bool ties =
       settings.tie_after && *settings.tie_after < timeout && caller_.may_hedge(request_);
-  const std::optional<EndpointId> twin = ties ? choose_rival() : std::nullopt;
+  const std::optional<EndpointId> twin = ties ? choose_rival(node) : std::nullopt;
   const std::optional<Duration> delay =
       twin ? settings.tie_after : caller_.hedging_delay(request_, timeout);
   send(node, timeout, twin.value_or(no_endpoint), twin || (delay && settings.cancels));
@@ -355,7 +355,7 @@ Task<> RpcCall::attempt(EndpointId node) {
   if (answered || !delay) co_return;
   // Tied requests stand in two queues: that one is full says nothing of the other.
   std::optional<EndpointId> second = twin;
-  if (!twin && replies_->size() == 0) second = choose_rival();
+  if (!twin && replies_->size() == 0) second = choose_rival(node);
   if (second) {
     emit(EventKind::call_hedged);
     sent_[sent_count_++] = {*second, now()};
@@ -401,9 +401,13 @@ Task<const Response*> RpcCall::find_server(Time deadline) {
     if (!has_room) has_room = co_await wait_for_window(*node);
     if (!has_room) break;
     const Duration timeout = std::max(deadline - now(), Duration::zero());
-    send(*node, timeout, no_endpoint, false);
-    sent_[0].chosen = false;
-    co_await replies_->until(1, timeout);
+    if (caller_.library_ && caller_.is_token_aware_ && caller_.may_hedge(request_)) {
+      co_await attempt(*node, timeout);
+    } else {
+      send(*node, timeout, no_endpoint, false);
+      co_await replies_->until(1, timeout);
+    }
+    sent_[0].chosen = sent_[1].chosen = false;
     if (const Response* success = end_attempt()) co_return success;
   }
   co_return nullptr;
@@ -424,8 +428,9 @@ std::optional<EndpointId> RpcCall::redirect() const {
 }
 
 /// A second node for the same request, if one takes it at once.
-std::optional<EndpointId> RpcCall::choose_rival() {
-  const std::optional<EndpointId> node = candidates_->rival();
+std::optional<EndpointId> RpcCall::choose_rival(EndpointId first) {
+  const std::optional<EndpointId> node =
+      caller_.library_ ? library().coordinator_for(request_.key, first) : candidates_->rival();
   if (!node || caller_.windows_.enter(*node)) return node;
   candidates_->ended(*node, Ending::not_asked, Duration::zero());
   return std::nullopt;

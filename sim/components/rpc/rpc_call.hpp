@@ -30,6 +30,9 @@ class RpcCall : private Waiter {
         by_(by) {}
   ~RpcCall();
 
+  /// No attempt lasts beyond `deadline`. To be called before the call is awaited.
+  void give_up_at(Time deadline) { deadline_ = deadline; }
+
   bool await_ready() const { return false; }
   template <class Promise>
   [[gnu::always_inline]] std::coroutine_handle<> await_suspend(
@@ -72,10 +75,10 @@ class RpcCall : private Waiter {
 
   Task<Response> run_attempts(std::optional<EndpointId> node);
   Task<bool> wait_for_window(EndpointId node);
-  Task<> attempt(EndpointId node);
+  Task<> attempt(EndpointId node, Duration timeout);
   Task<const Response*> find_server(Time deadline);
   std::optional<EndpointId> redirect() const;
-  std::optional<EndpointId> choose_rival();
+  std::optional<EndpointId> choose_rival(EndpointId first);
   bool fails_over();
   bool was_turned_away() const;
   bool is_last_resort(EndpointId node) const;

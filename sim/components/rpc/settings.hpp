@@ -32,6 +32,9 @@ struct CallSettings {
   bool cancels = false;
   bool deadlines = false;
   ConnectionSettings connection;
+  /// Set by a model that decides itself what a refused connection leads to. `client` is then
+  /// unused.
+  bool has_own_failover = false;
 };
 const ParameterTable<CallSettings>& call_parameters();
 /// For the model's settle(): says what does not go together.

@@ -30,8 +30,6 @@ constexpr std::uint32_t span_of(std::uint64_t number) {
 }
 constexpr std::uint64_t untagged(std::uint64_t number) { return number & 0xFFFF'FFFFU; }
 
-constexpr ObstacleKind in_rotation{"in_rotation",
-                                   "{service} kept sending requests to {node}, which was {state}"};
 constexpr ObstacleKind reconnecting{"reconnecting",
                                     "{clients} had no working connection to {service}"};
 constexpr ObstacleKind only_node{"unreachable",
@@ -276,14 +274,11 @@ Obstacle RequestSampler::misdirection(const Inquiry& inquiry, OperationId operat
   const std::span<const EndpointId> group = group_of(inquiry.asked);
   if (group.size() == 1) return {.kind = &only_node, .node = inquiry.asked};
   if (inquiry.count_reached(inquiry.client, group) == 0) return inquiry.obstacle_among(group);
-  if (!is_service || !is_balancer_[services_[caller]]) {
-    return {.kind = &obstacles::dead_node, .node = inquiry.asked};
+  const Node* const sender = world_.endpoint(inquiry.client).node();
+  if (is_service && is_balancer_[services_[caller]] && sender != nullptr) {
+    if (const Obstacle found = sender->obstacle(inquiry)) return found;
   }
-  return {.kind = &in_rotation,
-          .setting = "check_every",
-          .remedy = "x0.5",
-          .node = inquiry.asked,
-          .behind = inquiry.client};
+  return {.kind = &obstacles::dead_node, .node = inquiry.asked};
 }
 
 std::uint32_t RequestSampler::inquire(const Inquiry& inquiry, EndpointId peer) {

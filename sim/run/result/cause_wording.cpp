@@ -117,7 +117,10 @@ std::string CauseWording::blockage(const Blockage& of) const {
   const std::string_view pattern =
       connects_slowly(run_, of.example)
           ? "the network to the leader {node} was too slow for {clients} to connect in time"
-          : preset_text(settings, "causes", obstacle.kind->name, obstacle.kind->text);
+          : preset_text(settings, "causes", obstacle.kind->name,
+                        obstacle.kind == &obstacles::no_majority && obstacle.of == 1
+                            ? "the only replica of {service} was out of reach"
+                            : obstacle.kind->text);
   std::string text =
       text_of({.text = pattern}, of.service,
               of.groups.size() > 1 ? fmt::format("each of {} shards", of.groups.size()) : group);

@@ -22,7 +22,7 @@ const Json& wording_section(const ServiceSettings& service, std::string_view sec
   static const Json none;
   const Preset* const preset = preset_in_force(service);
   const bool applies = preset != nullptr && preset->wording.contains(section) &&
-                       conditions_hold(preset->wording.at("when"), service);
+                       conditions_hold(preset->wording.value("when", Json::object()), service);
   return applies ? preset->wording.at(section) : none;
 }
 

@@ -141,6 +141,7 @@ Chain typed_chain(const std::string& word) {
     const bool is_cache = &text != &texts.back() && part->entry.contains("before_another");
     const Json& other = (*part)[is_cache ? "before_another" : "in_chain"];
     chain.push_back(link_with(other.is_null() ? *part : usual_link(other).part, text));
+    if (is_cache) chain.back().part.entry["service"].update((*part)["as_cache"]);
   }
   return chain;
 }

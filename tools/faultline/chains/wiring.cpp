@@ -122,6 +122,10 @@ class Wiring {
     if (is_aside(cache)) {
       Json& read = endpoints["get"].back();
       read = {{"get", name(cache)}, {"on_miss", Json::array({read, {{"put", name(cache)}}})}};
+      if (service(cache).contains("timeout")) {
+        service(app)["cache_timeout"] = service(cache)["timeout"];
+        service(cache).erase("timeout");
+      }
       if (take_switch(cache, "coalesce", had("/get/1/coalesce"))) read["coalesce"] = true;
       if (take_switch(cache, "invalidates", had("/put/2/delete") || !had("/get/1/on_miss")))
         endpoints["put"].push_back({{"delete", name(cache)}});
@@ -168,6 +172,10 @@ Json scenario_of(const Chain& chain, const Chain& compared, std::vector<std::str
   for (std::size_t i = 0; i < chain.size(); ++i) {
     Json& service = services[chain[i].service];
     service = service_of(chain[i], has_origin ? std::vector{regions.front()} : regions);
+    if (i + 1 < chain.size()) {
+      const Json& declared = member_at(chain[i + 1].part["declares"], {chain[i].part.name});
+      if (declared.is_object()) service.update(declared);
+    }
     if (has_origin && !is_edge(chain[i])) service["on"] = regions.front();
     if (const auto scaled = scaled_by(chain, i); scaled && chain[i].part.role == "controller")
       service["upstream"] = chain[*scaled].service;
@@ -233,7 +241,7 @@ bool decides_wiring(const Json& scenario, const std::string& pointer) {
   const Part part = part_of(member_at(scenario, {"services", steps[1]})).value_or(Part());
   if (part.role == "application") return steps[2] == "work";
   return part.role == "cache" &&
-         (is_one_of(steps[2], {"write_policy", "reads", "coalesce", "invalidates"}) ||
+         (is_one_of(steps[2], {"write_policy", "reads", "coalesce", "invalidates", "timeout"}) ||
           std::ranges::count(part["read_through_with"], Json(steps[2])) > 0);
 }
 
