@@ -79,7 +79,8 @@ class Executor {
                                    Request request, Work where) {
     if (!admit(request)) co_return refusal(request);
     if (where == Work::here) co_await compute(request);
-    const bool locks = locks_ && !request.reads();
+    // A transaction locks its rows itself.
+    const bool locks = locks_ && !request.reads() && request.kind != OperationKind::transaction;
     if (locks) co_await lock(request.key);
     const Duration delay = request.particulars().query_delay;
     if (where == Work::here && delay > Duration::zero()) co_await context_.sleep(delay);

@@ -43,9 +43,18 @@ struct Aborts {
   std::string workload;
   Measured aborted, operations;
   Delay verdict;
-  FAULTLINE_FINDING("aborts", workload, aborted, operations, verdict)
+  std::string because{};  ///< The store's isolation level explains them.
+  FAULTLINE_FINDING("aborts", workload, aborted, operations, verdict, because)
 
   Finding text() const {
+    if (!because.empty()) {
+      return {
+          .harm = fmt::format("{}{} aborted ({}).", wording::counted(aborted, "transaction"),
+                              joined_by("of", workload), wording::percent(aborted / operations)),
+          .tone = Tone::bad,
+          .chart = "availability",
+          .cause = wording::sentence(because)};
+    }
     const std::string where =
         !verdict.kind ? ""
                       : fmt::format(", {} of them {} {}", wording::whole_percent(verdict.share),
@@ -274,9 +283,10 @@ std::optional<Finding> finding_of_aborts(const Summary& run) {
     const Workload& workload = run.workloads[each.of];
     if (!(each.affected / workload.all().operations >= largest)) continue;
     largest = each.affected / workload.all().operations;
-    found = finding(Aborts{among_several(run, workload), each.affected, workload.all().operations,
-                           each.verdict},
-                    each.of);
+    found = finding(
+        Aborts{among_several(run, workload), each.affected, workload.all().operations, each.verdict,
+               run.isolation("level").empty() ? "" : summary::abort_cause(run, each)},
+        each.of);
   }
   return found;
 }

@@ -139,19 +139,26 @@ struct OwnWrites {
   std::string workload, phase;
   Measured missed;
   std::optional<summary::StaleSource> source{};
-  std::string risk{};  ///< why the settings allow a miss
-  std::string when{};  ///< It is the phase in words.
-  FAULTLINE_FINDING("own_writes", workload, phase, missed, source, risk, when)
+  std::string risk{};    ///< why the settings allow a miss
+  std::string when{};    ///< It is the phase in words.
+  bool rereads = false;  ///< The users repeated a read, and did not write.
+  FAULTLINE_FINDING("own_writes", workload, phase, missed, source, risk, when, rereads)
 
   Finding text() const {
     const std::string users = "users" + joined_by("of", workload);
     if (missed > 0) {
-      return {.harm = fmt::format("{} of {} did not see their own write{}.",
-                                  wording::percent(missed), users, when),
+      return {.harm = fmt::format(
+                  "{} of {} {}{}.", wording::percent(missed), users,
+                  rereads ? "saw time run backwards: their second read was older than their first"
+                          : "did not see their own write",
+                  when),
               .tone = Tone::bad,
               .chart = "staleness",
               .cause = source ? wording::sentence(stale_cause_text(*source)) : ""};
     }
+    if (rereads)
+      return {fmt::format("No {} saw time run backwards in this run.", users), Tone::good,
+              "staleness"};
     return {fmt::format("All {} saw their own write{}.", users,
                         joined_by("in this run, but that is not guaranteed:", risk)),
             risk.empty() ? Tone::good : Tone::plain, "staleness"};
@@ -207,6 +214,7 @@ std::string outcome_of(const Check& check) {
 }
 
 std::string verdict_text(const Summary& run) {
+  if (!run.isolation("level").empty()) return isolation_verdict_text(run);
   const Verdicts all = verdicts_of(run);
   const std::string of =
       run.measured.size() > 1
@@ -242,7 +250,12 @@ std::string stale_cause_text(const summary::StaleSource& stale) {
 }
 
 std::optional<Finding> finding_of_own_writes(const Summary& run, const Episodes& stale) {
-  const auto missed = [](const Requests& each) { return each.numbers("missed_own_writes"); };
+  const bool rereads = std::ranges::any_of(run.workloads, [](const Workload& each) {
+    return each.all().numbers("backward_reads").known();
+  });
+  const auto missed = [&](const Requests& each) {
+    return each.numbers(rereads ? "backward_reads" : "missed_own_writes");
+  };
   const auto readers =
       ranking(run.workloads, [&](const Workload& each) { return missed(each.all()); });
   if (readers.empty()) return std::nullopt;
@@ -251,6 +264,7 @@ std::optional<Finding> finding_of_own_writes(const Summary& run, const Episodes&
   const Requests& phase = missed(worst) > 1.25 * missed(workload.all()) ? worst : workload.all();
   OwnWrites facts{among_several(run, workload), phase.name, missed(phase)};
   facts.when = when_text(run, phase.name);
+  facts.rereads = rereads;
   if (run.diagnosis.stale.contains(workload.name))
     facts.source = run.diagnosis.stale(workload.name);
   if (const auto own = std::ranges::find(stale, workload.name, &Episode::of); own != stale.end())

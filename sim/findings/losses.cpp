@@ -9,7 +9,8 @@ namespace {
 struct LostUpdates {
   Measured lost = 0, updates = 0;
   std::string workload{};  ///< if only one of several has lost any
-  FAULTLINE_FINDING("lost_updates", lost, updates, workload)
+  std::string example{}, because{};
+  FAULTLINE_FINDING("lost_updates", lost, updates, workload, example, because)
 
   std::string clause() const {
     return wording::counted(lost, "lost update") + joined_by("for", workload) +
@@ -17,10 +18,15 @@ struct LostUpdates {
   }
   std::string caveat() const { return lost > 0 ? " The final values show " + clause() + "." : ""; }
   Finding text() const {
-    return {.harm = clause() + ": requests read the same row and then overwrote each other.",
+    return {.harm = clause() + ": " +
+                    (example.empty() ? "requests read the same row and then overwrote each other"
+                                     : example) +
+                    ".",
             .tone = Tone::bad,
             .chart = "consistency",
-            .cause = "No transaction or compare-and-set made the read and the write atomic."};
+            .cause = !because.empty()
+                         ? wording::sentence(because)
+                         : "No transaction or compare-and-set made the read and the write atomic."};
   }
 };
 
@@ -144,6 +150,14 @@ LostUpdates lost_updates_in(const Summary& run) {
   }
   if (losers.size() > 1 && all.lost == losers[0]->all().lost_updates)
     all.workload = losers[0]->name;
+  if (!losers.empty()) all.example = losers[0]->examples("lost_update");
+  all.because = run.isolation("loses_because");
+  for (const Service& each : run.services) {
+    if (!(each.all().numbers("late_writes") > 0)) continue;
+    all.because = fmt::format(
+        "{} sent {} after its lock had expired (ttl), and no fencing token stopped that (fencing)",
+        each.name, wording::counted(each.all().numbers("late_writes"), "write"));
+  }
   return all;
 }
 

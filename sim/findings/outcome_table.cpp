@@ -28,7 +28,19 @@ class OutcomeTable {
         std::ranges::any_of(rows_, [](const Requests* of) { return of->stale_fraction >= 0.001; }))
       add_metric("stale reads", "stale_fraction");
     add_metric("missed own write", "missed_own_writes");
+    add_metric("went backwards", "backward_reads");
     add_metric("degraded", "degraded_fraction");
+    for (const Service& store : run_.services) {
+      if (store.isolation.empty()) continue;
+      add_metric("lost updates", "lost_updates");
+      for (const auto& [title, metric] : {std::pair{"aborted", "abort_ratio"},
+                                          {"deadlocks", "deadlocks"},
+                                          {"lock wait", "lock_wait_mean"}}) {
+        add_column(title, true, [&, name = metric](const Requests& of) {
+          return service_cell(run_, store, of.name, name);
+        });
+      }
+    }
     if (run_.workloads.size() == 1)
       add_column("delivery p99", true, [&](const Requests& of) { return delivery_in(of.name); });
     add_gauges(gauges);

@@ -84,6 +84,8 @@ class RunFindings {
       }
     } else if (harm.group == HarmClass::loss) {
       add(finding_of_losses(run_));
+    } else if (metric == "write_skews") {
+      add(finding_of_write_skew(run_, run_.workloads[harm.quantity.of]));
     } else if (harm.group == HarmClass::wrong_answers) {
       const auto own_writes = finding_of_own_writes(run_, stale_);
       add(own_writes);

@@ -111,4 +111,8 @@ Findings findings_of_replicas(const Summary& run);
 Findings findings_of_shards(const Summary& run);
 Findings findings_of_tcp(const Summary& run);
 
+// isolation.cpp
+Finding finding_of_write_skew(const Summary& run, const Workload& workload);
+std::string isolation_verdict_text(const Summary& run);
+
 }  // namespace faultline::findings

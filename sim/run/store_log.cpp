@@ -54,10 +54,10 @@ class RunStoreLog final : public StoreLog {
     if (cause) state.note_table(request, cause->key);
     // A write that the store tests does not rest on an earlier read.
     const auto* condition = request.body().as<WriteCondition>();
-    if (condition == nullptr || !condition->test) {
+    if (condition == nullptr || !condition->test || condition->is_fence) {
       pair_with_read(state.session(request.session), request, caused_by);
     }
-    state.session(request.session).is_atomic = condition != nullptr;
+    state.session(request.session).is_atomic = condition != nullptr && !condition->is_fence;
     if (request.kind == OperationKind::transaction) {
       const Value first = Value{operation} + rows.size() + 2;  // the number of the write, from 1
       request.set(&Particulars::statements, record_parts(history_, rows, rows.size(), first));
@@ -196,16 +196,23 @@ class RunStoreLog final : public StoreLog {
   /// are checked for lost updates.
   void pair_with_read(Session& session, const Request& request, OperationId caused_by) {
     if (request.kind == OperationKind::get) {
+      // A client that has given up uses its session again, while its request may still write.
+      if (session.last_get && session.caused_by < history_.operations.size() &&
+          history_.operations.get(session.caused_by, &Operation::error) == Error::timeout)
+        abandoned_gets_[{request.session, session.caused_by}] = *session.last_get;
       session.last_get = request.operation;
       session.caused_by = caused_by;
       return;
     }
-    const auto read = session.last_get;
-    if (request.kind != OperationKind::put || !read || session.caused_by != caused_by) return;
-    if (std::as_const(history_).operations[*read].key != request.key) return;
+    if (request.kind != OperationKind::put) return;
+    const bool is_latest = session.caused_by == caused_by;
+    std::optional<OperationId> read = is_latest ? session.last_get : std::nullopt;
+    if (const auto late = abandoned_gets_.extract({request.session, caused_by}); late && !read)
+      read = late.mapped();
+    if (!read || std::as_const(history_).operations[*read].key != request.key) return;
     history_.operations[*read].part = true;
     history_.operations[request.operation].part = true;
-    session.last_get.reset();
+    if (is_latest) session.last_get.reset();
   }
 
   const std::vector<Store>& stores_behind(const ServiceView& cache) {
@@ -243,6 +250,8 @@ class RunStoreLog final : public StoreLog {
   SessionNumbers& sessions_;
   std::vector<PerStore> stores_;  ///< by service
   std::vector<OperationId> forked_;
+  std::map<std::pair<std::uint32_t, OperationId>, OperationId>
+      abandoned_gets_;                    ///< by session and request
   std::map<OperationId, Watch> watches_;  ///< by the operation that missed a cache
   std::map<const ServiceView*, std::vector<Store>> behind_;
 };

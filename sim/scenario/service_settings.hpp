@@ -36,6 +36,7 @@ struct ServiceSettings {
   std::string silence_assumption{};  ///< the one that does not matter if only processes die
   std::string stale_because{};       ///< see Settlement
   std::string lost_because{};
+  std::map<std::string, std::string> isolation{};
   std::string split_because{};
   std::string lag_because{};
   std::optional<std::uint32_t> initial_size{};  ///< see ServiceView

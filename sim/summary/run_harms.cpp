@@ -150,8 +150,7 @@ class HarmList {
     for (const Conflicts& each : run_.diagnosis.conflicts) {
       if (each.of != workload.name) continue;
       add(HarmClass::failures, {each.of, "aborts"},
-          {each.verdict.of, "conflict",
-           "they conflicted with other requests in " + each.verdict.of})
+          {each.verdict.of, "conflict", abort_cause(run_, each)})
           .is_trifle = each.affected < trifle_share * workload.all().operations;
     }
     if (const Measured share = workload.all().numbers("degraded_fraction"); share > 0)
@@ -176,6 +175,9 @@ class HarmList {
   }
 
   void add_wrong_answers(const Workload& workload) {
+    if (workload.all().numbers("write_skews") > 0)
+      add(HarmClass::wrong_answers, {workload.name, "write_skews"},
+          {workload.target, "isolation", run_.isolation("skews_because")});
     const Requests& stalest = workload.stalest_phase();
     if (!(stalest.stale_fraction > 0)) return;
     const Episode* own = nullptr;
@@ -192,8 +194,9 @@ class HarmList {
       harm.is_trifle = false;
       return harm;
     };
-    if (workload.all().numbers("missed_own_writes") > 0)
-      add_own({workload.name, "missed_own_writes"});
+    for (const char* metric : {"missed_own_writes", "backward_reads"}) {
+      if (workload.all().numbers(metric) > 0) add_own({workload.name, metric});
+    }
     add_own({workload.name, "stale_fraction", stalest.name}).is_trifle =
         stalest.stale_fraction < trifle_share &&
         (own == nullptr || stalest.name == "all" || !starts_with_event(*own));
@@ -202,6 +205,13 @@ class HarmList {
   /// Stale reads already tell of the check that they violate.
   void add_violation() {
     if (std::ranges::count(all_, "stale_fraction", &Harm::harm) > 0) return;
+    // What a level allows has a count of its own, or is in the verdict.
+    const Check* const promised = run_.isolation_check(run_.isolation("promises"));
+    if (promised != nullptr && !promised->violated() &&
+        std::ranges::any_of(all_, [](const RunHarm& each) {
+          return each.harm == "lost_updates" || each.harm == "write_skews";
+        }))
+      return;
     for (const Check& each : run_.checks) {
       if (!each.violated() || !each.service.empty() || each.model() == "convergence") continue;
       RunHarm& harm = add(HarmClass::wrong_answers, {each.subject, "checks"});
@@ -297,6 +307,16 @@ Measured MetricRef::value_in(const Summary& run) const {
   if (path != "aborts") return requests_in(run).numbers(path);
   const auto aborted = std::ranges::find(run.diagnosis.conflicts, of, &Conflicts::of);
   return aborted == run.diagnosis.conflicts.end() ? 0 : aborted->affected.value;
+}
+
+std::string abort_cause(const Summary& run, const Conflicts& aborts) {
+  const ServicePhase& store = run.services[aborts.verdict.of].all();
+  if (run.isolation("level").empty())
+    return "they conflicted with other requests in " + aborts.verdict.of;
+  const bool by_deadlock = run.isolation("aborts_because").empty() ||
+                           2 * store.numbers("deadlocks") > store.numbers("aborts");
+  return by_deadlock ? "they deadlocked: " + run.isolation("deadlocks_because")
+                     : run.isolation("aborts_because");
 }
 
 std::vector<RunHarm> harms_of(const Summary& run) { return HarmList(run).all(); }

@@ -346,6 +346,20 @@ const Check* Summary::strongest_check(const std::string& service) const {
   return nullptr;
 }
 
+std::string Summary::isolation(const std::string& key) const {
+  for (const Service& each : services) {
+    if (!each.isolation.empty()) return each.isolation(key);
+  }
+  return "";
+}
+
+const Check* Summary::isolation_check(const std::string& model) const {
+  for (const Check& each : checks) {
+    if (each.model() == model && !services[each.subject].isolation.empty()) return &each;
+  }
+  return nullptr;
+}
+
 std::string Summary::cap_class() const {
   const std::string letter = measured.size() == 1 ? measured.front().partition : "";
   const Check* check = strongest_check(measured.front().name);

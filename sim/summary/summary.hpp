@@ -131,8 +131,9 @@ struct Workload {
   Keyed<PathsOfPhase> latency_by_hop;
   Keyed<Intervals> intervals;  ///< The confidence intervals within one run are by phase.
   Measured ended_at, deadline;
+  Keyed<std::string> examples;  ///< It has a clause for each anomaly of its transactions.
   FAULTLINE_FIELDS(target, phases, outages, recoveries, timeline, latency_by_hop, intervals,
-                   ended_at, deadline)
+                   ended_at, deadline, examples)
 
   const Requests& all() const { return phases["all"]; }
   const Requests& before() const { return phases["before"]; }
@@ -227,6 +228,7 @@ struct Service {
   std::optional<Keyed<std::string>> risks;  ///< why its settings allow each anomaly
   Keyed<std::string> writes_lost_by;        ///< These faults lose writes, whatever `risks` says.
   Keyed<std::string> guarantee_assumes;     ///< These clauses are the conditions of `guaranteed`.
+  Keyed<std::string> isolation;             ///< See Settlement.
   Named<MetricStyle> metrics;
   Named<ServicePhase> phases;
   Keyed<Names> understated_percentiles;
@@ -247,7 +249,7 @@ struct Service {
                    embedded, upstream, notes, figures, waits_for, claims, risks, metrics, phases,
                    understated_percentiles, slow_fsync, apply_backlog, full_copy, findings,
                    guarantees, parts, peak_request_rate, keeps_siblings, preset, assumes,
-                   peak_nodes, writes_lost_by, guarantee_assumes)
+                   peak_nodes, writes_lost_by, guarantee_assumes, isolation)
 
   const ServicePhase& all() const { return phases["all"]; }
   std::string risk(const std::string& anomaly) const { return risks ? (*risks)(anomaly) : ""; }
@@ -402,6 +404,9 @@ struct Summary {
   const Check* strongest_check(const std::string& service) const;
   /// "CP" or "AP" if its one store was measured to be that; else empty.
   std::string cap_class() const;
+  /// What the first store with an isolation level says of it (Settlement). Empty if there is none.
+  std::string isolation(const std::string& key) const;
+  const Check* isolation_check(const std::string& model) const;
 
   /// The episodes that lie mostly within a phase, or cover most of it; the worst first.
   std::vector<const Episode*> episodes_in(const std::string& phase) const;

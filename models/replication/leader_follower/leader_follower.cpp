@@ -54,7 +54,10 @@ std::vector<Value> Durable::unapplied_writes() const {
   std::vector<Value> values;
   for (Index index = std::max(disk->log.first(), disk->table.applied() + 1);
        index <= disk->log.last(); ++index) {
-    values.push_back(disk->log.at(index).value);
+    const Entry& entry = disk->log.at(index);
+    values.push_back(entry.value);
+    for (std::size_t place = 1; place < entry.rows(); ++place)
+      values.push_back(entry.statements->value(place));
   }
   return values;
 }
@@ -67,6 +70,7 @@ LeaderFollower::LeaderFollower(Context& context, const Parameters& parameters, D
   // Nothing to take back after a power loss where nothing outlives even a crash.
   if (parameters_.durability == Durability::memory) durable_.set_journaled(false);
   if (parameters_.log_flush_interval) durable_.set_journaled(true);
+  if (parameters_.isolation) transactions_.emplace(context, parameters, executor_, durable);
 }
 
 void LeaderFollower::start() {
@@ -266,14 +270,18 @@ Position LeaderFollower::written_at(Key key) const {
 
 /// Up to where in the log the answer to a read shows something: a query, whatever is in the table.
 Position LeaderFollower::seen_by(const Request& read) const {
-  if (read.kind != OperationKind::query) return written_at(read.key);
+  if (read.kind != OperationKind::query && !read.statements()) return written_at(read.key);
   const Index applied = disk().table.applied();
   return {log().term_at(applied), applied};
 }
 
 /// Answers as the leader.
 Task<Response> LeaderFollower::lead(Request request) {
-  return executor_.run(*this, &LeaderFollower::process, std::move(request));
+  const bool transacts = transactions_ && (request.statements() || !request.reads());
+  if (transacts && request.statements() && !request.reads())
+    request.value = request.statements()->value(0);
+  return executor_.run(*this, transacts ? &LeaderFollower::transact : &LeaderFollower::process,
+                       std::move(request));
 }
 
 Task<Response> LeaderFollower::process(Request request) {
@@ -316,6 +324,8 @@ Task<Response> LeaderFollower::process(Request request) {
   entry.stamp = replay_.next_stamp();
   entry.query_work = request.particulars().query_work.value_or(Duration::zero());
   entry.session = request.session;
+  if (request.kind == OperationKind::transaction && request.statements()->writes().size() > 1)
+    entry.statements = keep(*request.statements());
   const auto held = [&] {
     const Stored* stored = disk().table.find(request.key);
     return stored != nullptr ? stored->value : nil;
@@ -471,6 +481,7 @@ Task<> LeaderFollower::find_scattered(Response answer) {
 }
 
 Response LeaderFollower::read_table(const Request& request) const {
+  if (request.kind == OperationKind::transaction) return read_snapshot(*request.statements());
   if (request.kind == OperationKind::query) {
     return found(replay_.attribute_index().find(request),
                  [this](Key key) { return disk().table.find(key)->size; });

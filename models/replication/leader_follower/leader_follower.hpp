@@ -67,8 +67,8 @@
 //
 // Where to find the rest: log.hpp and table.hpp the data; leadership.hpp, followers.hpp,
 // log_writer.hpp, replay.hpp, recovery.hpp and switchover.hpp the node's state; reign.cpp,
-// failover.hpp and election.hpp who leads; healing.cpp catching up and merging; systems/ what real
-// systems do otherwise.
+// failover.hpp and election.hpp who leads; healing.cpp catching up and merging; transactions.hpp
+// isolation levels; systems/ what real systems do otherwise.
 #pragma once
 
 #include <deque>
@@ -88,6 +88,7 @@
 #include "models/replication/leader_follower/messages.hpp"
 #include "models/replication/leader_follower/replay.hpp"
 #include "models/replication/leader_follower/switchover.hpp"
+#include "models/replication/leader_follower/transactions.hpp"
 #include "models/replication/places.hpp"
 #include "sim/components/replication/attribute_index.hpp"
 #include "sim/components/replication/leader_group.hpp"
@@ -135,8 +136,12 @@ class LeaderFollower : public LedNode<LeaderFollower>,
   static void settle(Parameters& parameters, const ServiceView& service, Settlement& out);
   static Claims claims(const Parameters& parameters, const ServiceView& service);
   static Contact contact(const Parameters& parameters);
-  static bool serves(const Parameters&, OperationKind kind) {
-    return is_of_registers(kind) || kind == OperationKind::query;
+  static bool serves(const Parameters& parameters, OperationKind kind) {
+    return is_of_registers(kind) || kind == OperationKind::query ||
+           (kind == OperationKind::transaction && parameters.isolation);
+  }
+  static DataKind data_kind(const Parameters& parameters) {
+    return parameters.isolation ? DataKind::transactional : DataKind::registers;
   }
   static bool passes_on(const Parameters&, std::size_t, OperationKind) { return false; }
   static bool takes_bundles(const Parameters&) { return true; }
@@ -281,6 +286,12 @@ class LeaderFollower : public LedNode<LeaderFollower>,
   bool shows_own_term() const;
   bool may_answer_at_once() const;
 
+  // Transactions (commit.cpp).
+  Task<Response> transact(Request request);
+  Task<> end_once_decided(Transactions::Transaction& transaction, Position entry);
+  const Statements* keep(const Statements& statements) const;
+  Response read_snapshot(const Statements& statements) const;
+
   // Reigns (reign.cpp).
   void adopt(Term term) final;
   void begin_reign(const EventKind& election, const std::vector<EndpointId>* waited_for) final;
@@ -384,6 +395,7 @@ class LeaderFollower : public LedNode<LeaderFollower>,
   WaitingLine<Position> session_reads_;  ///< for what is committed, here
 
   // As leader.
+  std::optional<Transactions> transactions_;
   std::deque<Index> awaiting_sync_;  ///< to be shipped
   OrderedDelays ship_delays_;
   std::size_t reads_passed_ = 0;  ///< to followers

@@ -16,6 +16,7 @@
 #include "sim/core/time.hpp"
 #include "sim/engine/topology.hpp"
 #include "sim/model/durable.hpp"
+#include "sim/model/request.hpp"
 
 namespace faultline::leader_follower {
 
@@ -50,11 +51,15 @@ struct Entry {
   /// yet. They weigh something, and change nothing.
   std::uint32_t unwritten = 0;
   Duration query_work{0};  ///< see ApplyQueue::Write
+  /// Of a commit with several rows, of which `key` and `value` are the first. `size` is that of
+  /// all.
+  const Statements* statements = nullptr;
 
   /// In place of the session of an entry without a value: it deletes the row of its key.
   static constexpr std::uint32_t deletion = ~std::uint32_t{0};
 
   bool deletes() const { return value == nil && session == deletion; }
+  std::size_t rows() const { return statements != nullptr ? statements->writes().size() : 1; }
   Bytes bytes() const { return 32 + size; }
 };
 

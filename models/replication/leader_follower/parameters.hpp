@@ -30,16 +30,21 @@ enum class MonitorKind : std::uint8_t { plain, redis };
 enum class OnPartition : std::uint8_t { consistency, availability };
 enum class Else : std::uint8_t { latency, consistency };
 
+enum class Isolation : std::uint8_t { read_committed, repeatable_read, serializable };
+enum class Locking : std::uint8_t { none, for_update, version };
+
 /// Ways to be wrong, for tests (tests/sim/model/flaws.hpp); each is one line.
 enum class Flaw : std::uint8_t {
   none,
-  acknowledges_early,  ///< when one follower fewer has a write than was promised
-  votes_for_any_log,   ///< for a candidate that lacks what is committed, too
-  overlong_lease,      ///< trusts its lease as if all clocks were right
-  unfenced,            ///< takes entries from a leader of the past
-  skips_the_check,     ///< takes entries whatever stands before them
-  reads_unconfirmed,   ///< answers a read without making sure that it leads
-  shows_uncommitted    ///< to a session, what may yet be taken back
+  acknowledges_early,    ///< when one follower fewer has a write than was promised
+  votes_for_any_log,     ///< for a candidate that lacks what is committed, too
+  overlong_lease,        ///< trusts its lease as if all clocks were right
+  unfenced,              ///< takes entries from a leader of the past
+  skips_the_check,       ///< takes entries whatever stands before them
+  reads_unconfirmed,     ///< answers a read without making sure that it leads
+  shows_uncommitted,     ///< to a session, what may yet be taken back
+  ignores_dependencies,  ///< serializable is only snapshot isolation
+  last_updater_wins      ///< a write replaces what its snapshot lacks
 };
 
 /// See parameters() for meanings, ranges and defaults in words. After settle() every optional has a
@@ -103,6 +108,13 @@ struct Parameters : replication::ServerLimits {
   std::int64_t snapshot_threshold = 100'000;
   StorageSettings storage;
   replication::ReplicaCosts costs;
+  // Of transactions.
+  std::optional<Isolation> isolation;
+  std::optional<Locking> locking;
+  std::optional<Duration> think;
+  std::optional<bool> first_updater_wins;
+  std::optional<bool> read_locks;
+  std::optional<Duration> deadlock_timeout;
 
   bool of_preset = false;  ///< whose user has not chosen `else`
   replication::PlaceNames places;
@@ -138,6 +150,13 @@ struct Parameters : replication::ServerLimits {
   bool has_majority_reads() const {
     return pull_replication && !read_uncommitted && !has_linearizable_reads() &&
            !keeps_sessions() && failover == Failover::election && !available();
+  }
+  bool locks_reads() const { return isolation == Isolation::serializable && read_locks == true; }
+  /// Whether a transaction aborts if it locks a row that has changed since its snapshot.
+  bool checks_snapshot() const {
+    return isolation == Isolation::serializable
+               ? !locks_reads()
+               : isolation == Isolation::repeatable_read && first_updater_wins == true;
   }
   bool restarts_empty() const { return durability == Durability::memory; }
 };

@@ -409,7 +409,9 @@ void LeaderFollower::truncate(Index kept) {
     if (table.applied() > kept) table.rewind(kept);
   }
   for (Index index = log().last(); index > kept; --index) {
-    if (index <= table.applied()) replay_.announce(table.take_back(log().at(index)));
+    if (index > table.applied()) continue;
+    for (const Change& change : table.take_back_further_rows()) replay_.announce(change);
+    replay_.announce(table.take_back(log().at(index)));
   }
   disk().log.truncate(kept);
   writer_->truncate(kept);

@@ -46,6 +46,44 @@ std::optional<Change> Table::take_back(const Entry& entry) {
   return Change{entry.key, undo.before.value};
 }
 
+std::vector<Change> Table::apply_further_rows(const Entry& entry) {
+  std::vector<Change> changes;
+  if (!undo_.at(applied()).wrote) return changes;
+  const Bytes size = entry.size / entry.rows();
+  stored_.put(entry.key, {entry.value, size, entry.stamp, applied()});
+  for (std::size_t place = 1; place < entry.rows(); ++place) {
+    const Change& row = changes.emplace_back(
+        Change{entry.statements->writes()[place], entry.statements->value(place)});
+    const Stored* const before = stored_.find(row.key);
+    further_undo_.append({applied(), row.key, before != nullptr ? *before : Stored{}});
+    stored_.put(row.key, {row.value, size, entry.stamp, applied()});
+  }
+  return changes;
+}
+
+std::vector<Change> Table::take_back_further_rows() {
+  std::vector<Change> changes;
+  while (further_undo_.has(further_undo_.last()) &&
+         further_undo_.at(further_undo_.last()).index == applied()) {
+    const FurtherUndo undo = further_undo_.at(further_undo_.last());
+    further_undo_.truncate(further_undo_.last() - 1);
+    if (undo.before.value == nil) {
+      stored_.erase(undo.key);
+    } else {
+      stored_.put(undo.key, undo.before);
+    }
+    changes.push_back({undo.key, undo.before.value});
+  }
+  return changes;
+}
+
+void Table::forget(Index index) {
+  undo_.forget(index);
+  while (further_undo_.has(further_undo_.first()) &&
+         further_undo_.at(further_undo_.first()).index <= index)
+    further_undo_.forget(further_undo_.first());
+}
+
 bool Table::remember(std::uint32_t session, Value value) {
   const RecentWrites* known = sessions_.find(session);
   RecentWrites recent = known != nullptr ? *known : RecentWrites{};
@@ -94,6 +132,7 @@ std::vector<Change> Table::replace(const Image& image) {
   for (const std::uint32_t session : sessions_.keys()) sessions_.erase(session);
   for (const auto& [session, recent] : image.sessions) sessions_.put(session, recent);
   undo_.restart(image.end.index);
+  if (further_undo_.last() > 0) further_undo_.restart(0);
   return changes;
 }
 

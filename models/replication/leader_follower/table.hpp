@@ -43,7 +43,8 @@ struct Image {
 
 class Table {
  public:
-  explicit Table(DurableState& disk) : stored_(disk), sessions_(disk), undo_(disk) {}
+  explicit Table(DurableState& disk)
+      : stored_(disk), sessions_(disk), undo_(disk), further_undo_(disk) {}
 
   /// The last entry that is in the table.
   Index applied() const { return undo_.last(); }
@@ -57,11 +58,14 @@ class Table {
   std::optional<Change> apply(const Entry& entry);
   /// Takes back the entry applied last, which was `entry`.
   std::optional<Change> take_back(const Entry& entry);
+  /// The same for the further rows of a commit, right after apply() and before take_back().
+  std::vector<Change> apply_further_rows(const Entry& entry);
+  std::vector<Change> take_back_further_rows();
   /// Only forgets that the entries beyond `kept` were applied: their values stay, for the later
   /// writer to win when they come again.
   void rewind(Index kept) { undo_.truncate(kept); }
   /// Entries up to `index` will not be taken back any more.
-  void forget(Index index) { undo_.forget(index); }
+  void forget(Index index);
   Index first_reversible() const { return undo_.first(); }
 
   /// A copy of all; the position in the log is the caller's to add.
@@ -77,12 +81,18 @@ class Table {
     bool remembered = false;
     Stored before;
   };
+  struct FurtherUndo {
+    Index index = 0;
+    Key key = 0;
+    Stored before;
+  };
   bool remember(std::uint32_t session, Value value);
   void unremember(std::uint32_t session, Value value);
 
   DurableMap<Key, Stored> stored_;
   DurableMap<std::uint32_t, RecentWrites> sessions_;
   DurableLog<Undo> undo_;
+  DurableLog<FurtherUndo> further_undo_;
 };
 
 }  // namespace faultline::leader_follower

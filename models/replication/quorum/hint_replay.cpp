@@ -62,6 +62,14 @@ Task<bool> Quorum::replay_page(EndpointId target, HintLog::Backlog& backlog, std
       parameters_.hint_rate ? std::max(placement().size() - 1, 1U) / *parameters_.hint_rate : 0;
   std::vector<std::pair<Store, Replies<Stored>>> page;
   Bytes size = 0;
+  // A hint that is older than gc_grace could undo a delete whose tombstone is gone.
+  while (parameters_.gc_grace && backlog.positions.has(last) &&
+         grace_left(
+             durable_.hint_log.writes.at(backlog.positions.at(backlog.positions.first())).record) <=
+             Duration::zero()) {
+    durable_.hint_log.pop(backlog);
+    emit(EventKind::hint_dropped);
+  }
   for (auto i = backlog.positions.first(); i <= last && size < page_size; ++i) {
     const KeyedRecord& hint = durable_.hint_log.writes.at(backlog.positions.at(i));
     const Store store(hint.key, hint.record, Why::handoff, 0,

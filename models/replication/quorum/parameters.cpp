@@ -86,6 +86,10 @@ const ParameterTable<Parameters>& Quorum::parameters() {
              "latency quantile (Cassandra: speculative_retry); it asks all by default, with "
              "`sloppy` and with async `read_repair`")
           .between(0.01, 0.9999),
+      duration("gc_grace", &Parameters::gc_grace,
+               "a write without data is a delete, and its tombstone is dropped after this time, as "
+               "are older hints; never by default")
+          .above(Duration::zero()),
       duration("hint_window", &Parameters::hint_window,
                "a strict quorum stores no more hints for a replica that has been away this long "
                "(Cassandra: max_hint_window); no limit by default"),

@@ -86,6 +86,7 @@ void Quorum::start() {
   for (const Key key : durable_.records.keys()) {
     const Record& record = *durable_.records.find(key);
     holds(key, record.shown());
+    if (parameters_.gc_grace && record.is_tombstone()) spawn(purge_when_due(key, record));
     if (!trees_.empty() && (ring_ != nullptr || is_replica(key))) {
       tree_of(placement().partition_of(key))->update(key, 0, record.digest());
     }
@@ -137,6 +138,7 @@ Task<Response> Quorum::get(Request request) {
   if (*parameters_.read_repair == ReadRepair::blocking) {
     if (!co_await write_back(request.key, *read)) co_return failed_read(request.key);
   }
+  if (parameters_.gc_grace) note_if_resurrected(request.key, read->newest);
   Response response = read->newest.response();
   if (read->newest.empty()) response.size = unwritten;
   if ((*parameters_.read_repair != ReadRepair::none || speculation_) && !read->everybody_told) {
@@ -552,6 +554,7 @@ bool Quorum::apply(Key key, const Record& record, Why why) {
     tree_of(placement().partition_of(key))->update(key, digest_before, merged.digest());
   }
   holds(key, merged.shown());
+  if (parameters_.gc_grace && merged.is_tombstone()) spawn(purge_when_due(key, merged));
   durable_.records.put(key, std::move(merged));
   if (outcome.conflict) emit(EventKind::conflict, key);
   if (why == Why::read_repair) emit(EventKind::read_repair, key);

@@ -122,6 +122,7 @@ struct Parameters : replication::ServerLimits {
   std::optional<Duration> suspect_after;
   std::optional<double> hedge_quantile;
   std::optional<Duration> hint_window;
+  std::optional<Duration> gc_grace;
   std::optional<double> hint_rate;
   std::optional<Duration> handoff_after;
   Duration hint_retry = std::chrono::seconds(1);
@@ -219,6 +220,11 @@ inline constexpr EventKind data_streamed{
     .adds = true,
     .style = MetricStyle{.unit = Unit::size, .chart = "Rebalancing traffic"}};
 
+inline constexpr EventKind row_resurrected =
+    counter_metric("resurrected", {.chart = "Deleted rows that came back",
+                                   .headline = true,
+                                   .better = MetricStyle::Better::less});
+
 class Quorum : public ModelNode<Quorum>, public ResizableRing, public Discoverable {
  public:
   using Implements = Interfaces<ResizableRing>;
@@ -241,10 +247,11 @@ class Quorum : public ModelNode<Quorum>, public ResizableRing, public Discoverab
     Figures usual = figures_of_storage(parameters.storage);
     if (parameters.hedge_quantile) usual = usual + Figures({&EventKind::call_hedged});
     if (parameters.queue_timeout) usual = usual + Figures({&EventKind::request_expired});
+    if (parameters.gc_grace) usual = usual + Figures({&row_resurrected});
     return parameters.resizes ? usual + Figures({&data_streamed}) : usual;
   }
   static std::unique_ptr<Monitor> monitor(const Parameters& parameters, const Service& service) {
-    return parameters.logs_hints() || parameters.of_cassandra
+    return parameters.logs_hints() || parameters.of_cassandra || parameters.gc_grace
                ? std::make_unique<RingMonitor>(service)
                : nullptr;
   }
@@ -304,6 +311,11 @@ class Quorum : public ModelNode<Quorum>, public ResizableRing, public Discoverab
     Record newest;
     bool everybody_told = false;  ///< of the newest version
   };
+
+  // Deletes: tombstones.cpp.
+  Duration grace_left(const Record& record) const;
+  Task<> purge_when_due(Key key, Record tombstone);
+  void note_if_resurrected(Key key, const Record& returned);
 
   // The coordinator: quorum.cpp.
   Task<Response> coordinate(Request request);

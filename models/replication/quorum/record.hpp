@@ -27,6 +27,11 @@ class Record {
   Value value() const { return value_; }
   Bytes size() const { return size_; }
 
+  bool is_tombstone() const { return stamp_.time > 0 && size_ == 0; }
+  /// What is left of a tombstone: it loses against every version. It keeps its value, so that a
+  /// read which finds no row counts as a read of the delete.
+  Record purged() const { return {{0, value_}, unknown_basis, value_, 0}; }
+
   /// Takes in what `other` has and this has not.
   Merged merge(const Record& other);
   bool same(const Record& other) const {

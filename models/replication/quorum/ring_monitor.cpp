@@ -55,6 +55,18 @@ void RingMonitor::replayed(EndpointId target, Time sent, Bytes size) {
 
 MonitorReport RingMonitor::finish() {
   MonitorReport report;
+  if (resurrected > 0) {
+    report.findings.push_back(
+        {"{resurrected} deleted rows came back. A replica had missed the deletes, and no repair "
+         "reached it before the others dropped their tombstones (gc_grace).",
+         MonitorReport::Finding::Tone::bad, "resurrected"});
+  } else if (parameters_of(service()).gc_grace) {
+    report.findings.push_back(
+        {purged.empty()
+             ? "No deleted row came back: every tombstone outlived the run (gc_grace)."
+             : "No read returned a deleted row after its tombstone was dropped (gc_grace).",
+         MonitorReport::Finding::Tone::good});
+  }
   const auto report_dropped = [&](std::uint64_t hints, std::string_view why) {
     if (hints == 0) return;
     report.findings.push_back(

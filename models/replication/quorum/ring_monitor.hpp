@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "sim/components/clocks/version.hpp"
 #include "sim/model/monitor.hpp"
 #include "sim/model/token_aware.hpp"
 
@@ -24,6 +25,8 @@ class RingMonitor final : public Monitor, public TokenAware {
   void replayed(EndpointId target, Time sent, Bytes size);
   std::uint64_t past_window = 0;  ///< hints that were not stored
   std::uint64_t past_limit = 0;
+  std::map<Key, Timestamp> purged;  ///< This is the latest tombstone that a replica has dropped.
+  std::uint64_t resurrected = 0;
 
  private:
   struct Replay {

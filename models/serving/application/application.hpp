@@ -68,6 +68,7 @@ struct Parameters {
   std::optional<std::string> pools;
   std::optional<Duration> pool_timeout;
   std::optional<Duration> cache_timeout;
+  std::optional<bool> fencing;
   CallSettings call;
   Flaw flaw = Flaw::none;
 
@@ -113,6 +114,11 @@ inline constexpr Reason cache_timeouts{
     "x0.2"};
 inline constexpr EventKind cache_timed_out = EventKind{"cache timed out"}.with(cache_timeouts);
 
+/// The lock of the request had expired when it sent a write.
+inline constexpr EventKind late_write =
+    counter_metric("late_writes", {.headline = true, .better = MetricStyle::Better::less});
+inline constexpr EventKind fenced_write = counter_metric("fenced_writes", {.headline = true});
+
 /// The body of a successful response that says no, such as "sold out".
 struct Rejection {};
 
@@ -152,6 +158,12 @@ class Application final : public ModelNode<Application>, public Stateless {
     std::uint32_t calls = 0;
     bool stopped = false;
   };
+  /// A hold with a ttl that a flow has taken, and has neither released nor renewed.
+  struct Lock {
+    std::uint32_t route;
+    Key key;
+    Value version;
+  };
   /// What all steps of one request share.
   struct Flow {
     Request request;
@@ -164,6 +176,7 @@ class Application final : public ModelNode<Application>, public Stateless {
     std::shared_ptr<Recursion> recursion{};
     /// For compare_and_set: the version of each row that it last read or wrote, by route and key.
     std::map<std::pair<std::uint32_t, Key>, Value> seen{};
+    std::optional<Lock> lock{};
   };
   /// The row that a sequence of steps has last read or written.
   struct LastRow {
@@ -241,6 +254,7 @@ class Application final : public ModelNode<Application>, public Stateless {
                                const Request& request);
   Task<Response> call_pooled(const Step& step, const Flow& flow, Request request);
   Duration pool_timeout(const Step& step, const Flow& flow) const;
+  void guard_by_lock(const Step& step, const Flow& flow, Request& request);
   void report_failed_cache_read(const Step& step, Time asked);
   bool is_hit(const Step& step, const Request& request, const Response& response) const;
   void remember_version(const Step& step, Flow& flow, Key key, Value version) const;

@@ -12,14 +12,16 @@ namespace {
 /// `decide(current, written)` runs once. A duplicate of the request gets the same verdict, unless
 /// the row has changed since.
 template <class Decide>
-Body condition_of(Decide decide) {
+Body condition_of(Decide decide, bool is_fence = false) {
   return Body::of(WriteCondition{[decide = std::move(decide), first = std::optional<Value>(),
                                   admitted = false](Value current, Value written) mutable {
-    if (first) return admitted && (current == *first || current == written);
-    first = current;
-    admitted = decide(current, written);
-    return admitted;
-  }});
+                                   if (first)
+                                     return admitted && (current == *first || current == written);
+                                   first = current;
+                                   admitted = decide(current, written);
+                                   return admitted;
+                                 },
+                                 is_fence});
 }
 
 }  // namespace
@@ -30,7 +32,7 @@ Body Application::if_unchanged(Value expected, std::optional<Duration> ttl) cons
                        ttl](Value current, Value written) {
     const Value found = versions.is_live(current, clock.now()) ? current : nil;
     if (found != expected) return false;
-    versions.set(written, {written, ttl ? clock.now() + *ttl : never});
+    versions.set(written, {written, ttl ? clock.now() + *ttl : never, 0, versions.next_token()});
     return true;
   });
 }
@@ -62,6 +64,32 @@ Body Application::condition_for(const Step& step, const Flow& flow, Key key) con
     run.versions.set(written, version);
     return true;
   });
+}
+
+/// A get or a put of a flow that has taken a lock. With fencing, the row remembers the highest
+/// token that has read or written it, and its store refuses a write with a lower one.
+void Application::guard_by_lock(const Step& step, const Flow& flow, Request& request) {
+  const RowVersion lock = run_.versions.at(flow.lock->version);
+  if (parameters_.fencing != true) {
+    if (step.put && context_.elapsed() >= lock.expires) emit(late_write);
+    return;
+  }
+  std::uint64_t& highest = run_.fences[{store_name(*step.route), request.key}];
+  if (step.get) highest = std::max(highest, lock.token);
+  if (!step.put) return;
+  request.set_body(condition_of(
+      [&highest, &versions = run_.versions, monitor = context_.service().monitor,
+       token = lock.token](Value, Value written) {
+        if (token < highest) {
+          monitor->emit(fenced_write);
+          ++static_cast<EffectMonitor*>(monitor)->fenced_writes;
+          return false;
+        }
+        highest = token;
+        versions.set(written, {written});
+        return true;
+      },
+      true));
 }
 
 std::string_view Application::seller_name() const {

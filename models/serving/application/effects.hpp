@@ -68,6 +68,7 @@ struct RunState {
   std::uint64_t unrecorded_writes = 0;
   RowVersions versions;
   Sales sales;
+  std::map<std::pair<std::string_view, Key>, std::uint64_t> fences;  ///< by store and row
   std::map<std::string, EndpointId> node_ids;  ///< by name; filled when it is first needed
 };
 
@@ -81,6 +82,8 @@ class EffectMonitor final : public Monitor {
  public:
   EffectMonitor(const Service& service, std::vector<std::string> effects, std::string sales_caveat);
   MonitorReport finish() override;
+
+  std::uint64_t fenced_writes = 0;
 
  private:
   std::vector<std::string> effects_;

@@ -178,6 +178,9 @@ const ParameterTable<Parameters>& Application::parameters() {
                "how long a step waits for a pooled connection before it fails as overloaded; "
                "half its `timeout` by default (HikariCP: connectionTimeout)")
           .live(),
+      boolean("fencing", &Parameters::fencing,
+              "fencing tokens: a hold with a ttl gets a rising number, and a store refuses a put "
+              "once a later holder has used the row; off by default"),
       duration("cache_timeout", &Parameters::cache_timeout,
                "timeout of each call to a cache; by default 100ms, or `timeout` if that is less")
           .above(Duration::zero())
@@ -201,6 +204,11 @@ void Application::settle(Parameters& parameters, const ServiceView&, Settlement&
   for (NamedList<Step>& endpoint : parameters.endpoints) {
     for_each_step(endpoint.items, [&](Step& step) { expand_one_of(step, out); });
   }
+  if (parameters.fencing == true &&
+      !has_step(parameters, [](const Step& step) { return step.hold && step.ttl; }))
+    out.problems.push_back(
+        {"fencing",
+         "has no effect without a hold that has a ttl (add one, or use --pattern lock)"});
   if (parameters.endpoints.empty()) {
     out.problems.push_back(
         {"endpoints",
@@ -231,6 +239,8 @@ Figures Application::figures(const Parameters& parameters) {
     kinds.push_back(&item_sold);
   }
   if (sells(parameters)) kinds.push_back(&item_oversold);
+  if (has_step(parameters, [](const Step& step) { return step.hold && step.ttl; }))
+    kinds.push_back(parameters.fencing == true ? &fenced_write : &late_write);
   if (has_step(parameters, [](const Step& step) { return step.coalesce || step.lease; })) {
     kinds.push_back(&miss_shared);
   }
@@ -278,7 +288,7 @@ void Application::pass_demand(const Parameters& parameters, OperationKind kind,
 std::unique_ptr<Monitor> Application::monitor(const Parameters& parameters,
                                               const Service& service) {
   std::vector<std::string> effects = effects_of(parameters.endpoints);
-  if (effects.empty() && !sells(parameters)) return nullptr;
+  if (effects.empty() && !sells(parameters) && parameters.fencing != true) return nullptr;
   return std::make_unique<EffectMonitor>(service, std::move(effects), parameters.sales_caveat);
 }
 

@@ -66,6 +66,9 @@ Request Application::request_for(const Step& step, const Flow& flow, const Scope
       parameters_.flaw != Flaw::fills_without_lease) {
     request.set_body(if_unchanged(lease.token, step.ttl));
   }
+  if (flow.lock && step.route && !step.caches &&
+      (step.route != flow.lock->route || request.key != flow.lock->key))
+    guard_by_lock(step, flow, request);
   add_query_cost(step, request);
   if (step.read_from) request.set(&Particulars::at_primary, true);
   // A get that branches asks whether the run has written the row, and a miss has no bytes.
@@ -218,7 +221,8 @@ Application::Status Application::end_request(const Step& step, Flow& flow, const
                                              LastRow& last, const SentRequest& sent,
                                              const Response& response) {
   const auto& [request, in_history, entry, key, written, effect] = sent;
-  if (step.is_conditional() && response.body.as<NotWritten>() != nullptr) {
+  if ((step.is_conditional() || (flow.lock && !step.caches)) &&
+      response.body.as<NotWritten>() != nullptr) {
     // It may be the answer to a duplicate of a request that was applied.
     return end_request(step, flow, scope, last, sent,
                        run_.versions.contains(written) ? undecided(Error::indeterminate)
@@ -240,6 +244,12 @@ Application::Status Application::end_request(const Step& step, Flow& flow, const
   }
   flow.degraded |= response.degraded();
   if (response.body.as<Rejection>() != nullptr) return Status{Outcome::failed, Error::mismatch};
+  if (step.hold && step.ttl) {
+    flow.lock = {*step.route, key, written};
+  } else if (flow.lock && !request.reads() && step.route == flow.lock->route &&
+             key == flow.lock->key) {
+    flow.lock.reset();
+  }
   flow.wrote |= !request.reads() && !step.is_best_effort();
   const Value found = response.values.empty() ? nil : response.values[0];
   if (step.sells && (step.is_conditional() || !hit)) record_sale(step, key, written, found);

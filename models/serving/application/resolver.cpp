@@ -371,6 +371,11 @@ class StepResolver {
                                  "leader_follower or raft store, such as postgres, redis or etcd)",
                                  target.name, step.lease ? "a lease" : given.key));
     }
+    if (step.put && !step.caches && !is_atomic && parameters_.fencing == true) {
+      throw BadValue(fmt::format(
+          R"("{}" cannot test a fencing token (use a leader_follower or raft store, such as postgres or etcd))",
+          target.name));
+    }
     if ((step.decrement || step.action == Action::increment) && is_cache(target)) {
       throw BadValue(fmt::format(
           R"("{}" may evict a stock (use a store, such as the preset redis))", target.name));

@@ -25,14 +25,16 @@ struct Copy {
 };
 
 struct RowVersion {
-  Value origin = nil;      ///< the version in which its stock was full
-  Time expires = never;    ///< of a tombstone: Time::min()
-  std::int64_t taken = 0;  ///< of that stock
+  Value origin = nil;       ///< the version in which its stock was full
+  Time expires = never;     ///< of a tombstone: Time::min()
+  std::int64_t taken = 0;   ///< of that stock
+  std::uint64_t token = 0;  ///< It rises with each conditional write that a store admits.
 };
 
 class RowVersions {
  public:
   void set(Value value, const RowVersion& version) { versions_[value] = version; }
+  std::uint64_t next_token() { return ++tokens_; }
   bool contains(Value value) const { return versions_.find(value) != versions_.end(); }
 
   /// A version that nobody has described has a full stock, and never expires.
@@ -50,6 +52,7 @@ class RowVersions {
 
  private:
   FlatMap<Value, RowVersion> versions_;
+  std::uint64_t tokens_ = 0;
 };
 
 }  // namespace faultline::application

@@ -146,9 +146,9 @@ class Backend::Turn final : public Candidates {
       case Failure::refused:
         return rules().on_refused.value_or(Reaction::next);
       case Failure::timeout:
-        return rules().on_timeout;
+        return rules().on_timeout.value_or(Reaction::next);
       case Failure::error:
-        return rules().on_error;
+        return rules().on_error.value_or(Reaction::next);
       case Failure::client_left:
         break;
     }
@@ -374,7 +374,7 @@ Task<> Backend::keep_checking(ServerNumber server) {
       const bool is_reached = world.connected(context_.self(), checked.id());
       if (is_reached && checked.refuses_connections()) {
         error = Error::connection_refused;
-      } else if (is_reached && parameters_.check_tcp && checked.up()) {
+      } else if (is_reached && parameters_.check_tcp == true && checked.up()) {
         wants_requests = true;
       } else if (parameters_.checks_deeply()) {
         error = co_await call_endpoint(server);

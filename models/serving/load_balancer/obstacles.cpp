@@ -41,7 +41,7 @@ Obstacle Backend::obstacle(const Inquiry& inquiry) const {
     if (parameters_.on_refused == Reaction::same) return because(no_failover, "on_refused", "next");
     if (parameters_.on_refused == Reaction::fail)
       return because(no_failover, "check_every", "x0.5");
-  } else if (is_reached && server.paused() && parameters_.check_tcp) {
+  } else if (is_reached && server.paused() && parameters_.check_tcp == true) {
     return because(passes_tcp_check, "check_endpoint", "get");
   } else if (!parameters_.check.every && parameters_.on_client_close == OnClientClose::close &&
              inquiry.request.deadline < now() + parameters_.call.timeout) {

@@ -79,7 +79,8 @@ const ParameterTable<Parameters>& LoadBalancer::parameters() {
           .between(1, 100),
       included(&Parameters::check, health_parameters(), "check_"),
       boolean("check_tcp", &Parameters::check_tcp,
-              "a health check only opens a connection, which succeeds while the process is frozen"),
+              "a health check only opens a connection, which succeeds while the process is frozen; "
+              "off by default"),
       text("check_endpoint", &Parameters::check_endpoint,
            "the endpoint that a health check calls, or \"get\" if the servers have none; by "
            "default, or if empty, a check only asks whether the server is up (ALB: "
@@ -143,15 +144,15 @@ const ParameterTable<Parameters>& LoadBalancer::parameters() {
               {"same", Reaction::same,
                "the same server is tried 1 s later, up to retry_attempts (HAProxy)"},
               {"fail", Reaction::fail, "the request fails (ALB)"}}),
-      choice("on_timeout", &Parameters::on_timeout, "what follows a timeout",
+      choice("on_timeout", &Parameters::on_timeout, "what follows a timeout; next by default",
              {{"next", Reaction::next, "another server is tried, up to retry_attempts"},
               {"fail", Reaction::fail, "the request fails"}}),
-      choice("on_error", &Parameters::on_error, "what follows an error response",
+      choice("on_error", &Parameters::on_error, "what follows an error response; next by default",
              {{"next", Reaction::next, "another server is tried, up to retry_attempts"},
               {"fail", Reaction::fail, "the client gets it, and it counts towards eject_after"},
               {"pass", Reaction::pass, "the client gets it, and the server is not blamed"}}),
       choice("on_client_close", &Parameters::on_client_close,
-             "what follows when the client gives up",
+             "what follows when the client gives up; wait by default",
              {{"wait", OnClientClose::wait, "the request keeps its connections until it ends"},
               {"close", OnClientClose::close,
                "both connections are closed, and the server is not blamed (nginx: 499)"}}),
@@ -184,7 +185,7 @@ class Settler {
     if (parameters_.checks_deeply() && !parameters_.check.every) {
       problem("check_endpoint", "has no effect without health checks (set check_every)");
     }
-    if (parameters_.check_tcp && parameters_.checks_deeply()) {
+    if (parameters_.check_tcp == true && parameters_.checks_deeply()) {
       problem("check_tcp", "a check that only connects cannot call check_endpoint (remove one)");
     }
     if (parameters_.hash_by == HashBy::key && !keeps_clients(parameters_.rule)) {

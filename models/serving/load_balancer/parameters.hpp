@@ -51,7 +51,7 @@ struct Parameters {
   double overprovisioning = 1.4;
 
   HealthSettings check;
-  bool check_tcp = false;
+  std::optional<bool> check_tcp;
   std::optional<std::string> check_endpoint;
   /// By upstream, where that endpoint depends on other services.
   std::map<std::string, std::shared_ptr<const DependencyOutage>> dependency_outages;
@@ -71,9 +71,9 @@ struct Parameters {
   std::optional<Bytes> max_value_size;
   bool retry_reads = true;
   std::optional<Reaction> on_refused;
-  Reaction on_timeout = Reaction::next;
-  Reaction on_error = Reaction::next;
-  OnClientClose on_client_close = OnClientClose::wait;
+  std::optional<Reaction> on_timeout;
+  std::optional<Reaction> on_error;
+  std::optional<OnClientClose> on_client_close;
   CallSettings call;
 
   bool checks_deeply() const { return check_endpoint && !check_endpoint->empty(); }

@@ -23,6 +23,7 @@ struct CacheInterface {
 struct WriteCondition {
   /// Whether `written` may replace `current`, which is nil if the key has no row. Empty: always.
   std::function<bool(Value current, Value written)> test;
+  bool is_fence = false;  ///< It tests a fencing token, and not the row that the writer has read.
 
   bool admits(Value current, Value written) const { return !test || test(current, written); }
 };

@@ -89,6 +89,25 @@ class LockManager {
     if (!wait->granted) resource_.refuse();
     co_return wait->granted;
   }
+  /// The same within one server, whose rule is `timeout`. After `check_after` the owner looks once
+  /// for a deadlock, and is its victim if there is one.
+  Task<bool> acquire_unless_deadlocked(Owner owner, Key key, LockMode mode, Duration check_after,
+                                       Time deadline) {
+    if (table_.holds(owner, key, mode) ||
+        table_.acquire(owner, key, mode).result == LockResult::granted)
+      co_return true;
+    const std::shared_ptr<Wait> wait = waits_[owner] = std::make_shared<Wait>();
+    const ResourceWait waiting = resource_.wait();
+    const auto left = [&] {
+      return std::max(deadline - endpoint_.queue().now(), Duration::zero());
+    };
+    if (check_after > Duration::zero())
+      co_await wait->line.until(endpoint_, 1, std::min(check_after, left()));
+    if (!wait->over && !table_.is_deadlocked(owner))
+      co_await wait->line.until(endpoint_, 1, left());
+    if (!wait->over) forget_wait(owner);
+    co_return wait->granted;
+  }
   /// Whether `owner` waits for a lock.
   bool waits(const Owner& owner) const { return waits_.contains(owner); }
   /// A probe has come. Returns it if it has found a circle: Probe::youngest has to give up.

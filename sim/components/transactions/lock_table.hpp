@@ -36,8 +36,9 @@ enum class LockResult : std::uint8_t {
   dies  ///< it is to give up
 };
 
-/// `Owner` is ordered by age: the older is the lesser. An owner asks for each key once. It waits
-/// for one lock at a time, unless the rule is `timeout`: then a release names it once for each.
+/// `Owner` is ordered by age: the older is the lesser. An owner may ask again for a key that it
+/// shares, to have it alone. It waits for one lock at a time, unless the rule is `timeout`: then a
+/// release names it once for each.
 template <class Owner>
 class LockTable {
  public:
@@ -58,6 +59,7 @@ class LockTable {
       return answer;
     }
     lock.waiting.insert(place_of(lock, claim), claim);
+    std::erase(keys_[owner], key);
     keys_[owner].push_back(key);
     grant(lock, answer.granted);
     if (rule_ == DeadlockRule::wound_wait) wound(claim, key, answer);
@@ -111,6 +113,29 @@ class LockTable {
       others.push_back(held.owner);
     }
     return others;
+  }
+  bool holds(const Owner& owner, Key key, LockMode mode) const {
+    const auto lock = locks_.find(key);
+    return lock != locks_.end() && std::ranges::any_of(lock->second.held, [&](const Claim& held) {
+             return held.owner == owner && held.mode >= mode;
+           });
+  }
+  /// Whether `owner` waits for itself, by way of those who hold its lock or stand before it.
+  bool is_deadlocked(const Owner& owner) const {
+    std::vector<Owner> reached{owner};
+    for (std::size_t next = 0; next < reached.size(); ++next) {
+      const Lock& lock = locks_.at(keys_.at(reached[next]).back());
+      const auto own = std::ranges::find(lock.waiting, reached[next], &Claim::owner);
+      if (own == lock.waiting.end()) continue;
+      std::vector<Claim> ahead = lock.held;
+      ahead.insert(ahead.end(), lock.waiting.begin(), own);
+      for (const Claim& other : ahead) {
+        if (!conflicts(other, *own)) continue;
+        if (other.owner == owner) return true;
+        if (std::ranges::count(reached, other.owner) == 0) reached.push_back(other.owner);
+      }
+    }
+    return false;
   }
   /// Whether somebody waits for `key`.
   bool wanted(Key key) const {

@@ -22,6 +22,7 @@ Claims deployed_claims(Scenario scenario, std::uint32_t store, Progress& progres
 }
 
 std::string claimed_isolation(const ServiceSettings& store, const Claims& claims) {
+  if (store.isolation.contains("promises")) return store.isolation.at("promises");
   if (is_set_to(store, "isolation", "snapshot")) return "snapshot_isolation";
   for (const char* level : {"read_committed", "serializable"}) {
     if (is_set_to(store, "isolation", level)) return level;

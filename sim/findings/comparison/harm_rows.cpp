@@ -11,7 +11,8 @@ using summary::HarmClass, summary::MetricRef, summary::RunHarm;
 std::string subject_of(const RunHarm& harm) {
   const auto& [of, path, phase, kind] = harm.quantity;
   if (path == "availability" || path == "outage.longest") return "availability of " + of;
-  if (path == "stale_fraction" || path == "missed_own_writes") return "staleness";
+  if (path == "stale_fraction" || path == "missed_own_writes" || path == "backward_reads")
+    return "staleness";
   if (harm.group == HarmClass::slowness) return "slowness";
   return harm.group == HarmClass::loss && path.starts_with("lost_") ? "losses" : path;
 }
@@ -100,6 +101,13 @@ class HarmRows {
     } else if (path == "lost_updates") {
       add_plain("lost updates" + whose, "none", "consistency",
                 {"lost no update", "lost fewer updates ({})", "lost {} of its updates"});
+    } else if (path == "write_skews") {
+      add_plain("write skews" + whose, "none", "consistency",
+                {"had no write skew", "had write skew less often ({})", "had write skew {} times"});
+    } else if (path == "backward_reads") {
+      add_plain("reads that went backwards" + whose, "fraction", "staleness",
+                {"never went back in time", "went back in time for fewer users ({})",
+                 "went back in time for {} of users"});
     } else if (path == "aborts") {
       add_plain("aborts" + whose, "none", "availability",
                 {"aborted no request", "aborted fewer requests ({})", "aborted {} requests"});

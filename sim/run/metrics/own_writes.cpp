@@ -31,4 +31,18 @@ void for_each_read_back(const RunHistory& history, std::uint16_t workload,
   }
 }
 
+void for_each_reread(const RunHistory& history, std::uint16_t workload,
+                     const std::function<void(OperationId read, bool went_back)>& visit) {
+  FlatMap<std::uint32_t, Operation> latest;  // by session
+  for (OperationId id = 0; id < history.operations.size(); ++id) {
+    const Operation read = history.operations[id];
+    if (read.workload != workload || read.part) continue;
+    const Operation first = std::exchange(latest[read.session], read);
+    if (!answered_read(read) || !answered_read(first) || first.key != read.key) continue;
+    latest[read.session] = {};
+    const OperationId seen = writer_of(history, first.observed);
+    visit(id, seen != nobody && misses_write(history, read, history.operations[seen]));
+  }
+}
+
 }  // namespace faultline

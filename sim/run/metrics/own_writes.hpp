@@ -1,4 +1,5 @@
-// Whether the sessions of a workload with "read_after_write" saw their own writes.
+// Whether the sessions of a workload with "read_after_write" saw their own writes, and those of
+// one with "read_again" what they had read before.
 #pragma once
 
 #include <cstdint>
@@ -14,5 +15,9 @@ bool misses_write(const RunHistory& history, const Operation& read, const Operat
 /// Visits each answered read that directly follows an acknowledged write of its session and key.
 void for_each_read_back(const RunHistory& history, std::uint16_t workload,
                         const std::function<void(OperationId read, bool missed)>& visit);
+
+/// Visits each answered read that repeats the answered read before it in its session.
+void for_each_reread(const RunHistory& history, std::uint16_t workload,
+                     const std::function<void(OperationId read, bool went_back)>& visit);
 
 }  // namespace faultline

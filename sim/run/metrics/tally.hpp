@@ -108,6 +108,9 @@ struct PhaseTally {
   QueryTally queries;
   std::uint64_t read_backs = 0;  ///< see own_writes.hpp
   std::uint64_t missed_own_writes = 0;
+  std::optional<std::uint64_t> write_skews;
+  std::uint64_t rereads = 0;
+  std::uint64_t backward_reads = 0;
   std::uint64_t lost_updates = 0;
   std::uint64_t rolled_back_writes = 0;
   std::uint64_t discarded_writes = 0;

@@ -154,6 +154,7 @@ void add_guarantees(Json& json, const Run& run, OwnerId service) {
     risks["unreplicated_writes"] = risks.value("lost_writes", "");
   json["risks"] = risks;
   add_losing_faults(json, store);
+  if (!store.isolation.empty()) json["isolation"] = store.isolation;
   if (store.keeps_siblings) json["keeps_siblings"] = true;
   if (store.model->data_kind(store.parameters.get()) != DataKind::registers) return;
   if (const std::string why = why_not_guaranteed(scenario, service, claims); !why.empty()) {

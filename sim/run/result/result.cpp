@@ -14,6 +14,7 @@
 #include "sim/os/os.hpp"
 #include "sim/run/cost/bill.hpp"
 #include "sim/run/diagnosis/diagnose.hpp"
+#include "sim/run/metrics/crossed_transactions.hpp"
 #include "sim/run/metrics/own_writes.hpp"
 #include "sim/run/metrics/run_intervals.hpp"
 #include "sim/run/result/architecture.hpp"
@@ -282,6 +283,23 @@ class Analyst {
         });
       });
     }
+    const auto store = keeper_of(scenario_.services, target_of(scenario_, workload));
+    const WorkloadSettings& settings = scenario_.workloads[workload];
+    CrossedTransactions crossed;
+    if (store && (!scenario_.services[*store].isolation.empty() || settings.transaction.pairs)) {
+      crossed = find_crossed_transactions(history_, workload);
+      for (PhaseTally& tally : tallies_[workload]) tally.write_skews = 0;
+      for (const OperationId each : crossed.write_skews)
+        for_each_tally_of(each, [](PhaseTally& tally) { ++*tally.write_skews; });
+    }
+    if (settings.read_again) {
+      for_each_reread(history_, workload, [&](OperationId read, bool went_back) {
+        for_each_tally_of(read, [went_back](PhaseTally& tally) {
+          ++tally.rereads;
+          tally.backward_reads += went_back ? 1 : 0;
+        });
+      });
+    }
     std::vector<PhaseTally>& tallies = tallies_[workload];
     const Series series = series_[workload].rows();
     analysis_.series.insert(analysis_.series.end(), series.begin(), series.end());
@@ -322,6 +340,10 @@ class Analyst {
         {"recoveries", outages_[workload].recoveries()},
         {"ended_early", cut_short.has_value()},
         {"ended_at", instant(cut_short.value_or(never))}};
+    if (!crossed.write_skew_example.empty())
+      workloads_[name]["examples"]["write_skew"] = crossed.write_skew_example;
+    if (!crossed.lost_update_example.empty())
+      workloads_[name]["examples"]["lost_update"] = crossed.lost_update_example;
     workloads_[name]["timeline"] = timeline_json(run_, name, series);
     workloads_[name]["calls"] = load_->call_rates(run_.calls().caller_of_workload(workload));
     workloads_[name]["latency_by_hop"] = load_->latency_by_hop(workload);
@@ -476,6 +498,10 @@ class Analyst {
     Json& missed = json["missed_own_writes"];
     if (tally.read_backs > 0)
       missed = static_cast<double>(tally.missed_own_writes) / static_cast<double>(tally.read_backs);
+    if (tally.rereads > 0)
+      json["backward_reads"] =
+          static_cast<double>(tally.backward_reads) / static_cast<double>(tally.rereads);
+    if (tally.write_skews) json["write_skews"] = *tally.write_skews;
     json["lost_updates"] = tally.lost_updates;
     json["rolled_back_writes"] = tally.rolled_back_writes;
     json["discarded_writes"] = tally.discarded_writes;

@@ -208,6 +208,7 @@ void apply_preset(Reading& reading, const Preset& preset, ServiceSettings& servi
     if (has_key(*at.value, entry.parameter) || !conditions_hold(entry.when, service)) continue;
     const auto is_set = [&](const std::string& key) { return has_key(*at.value, key); };
     if (std::ranges::any_of(entry.unless, is_set)) continue;
+    if (!entry.with.empty() && std::ranges::none_of(entry.with, is_set)) continue;
     const ParameterInfo& info = *list.find(entry.parameter);
     Json value = scaled_default(preset, entry, service, *at.value);
     if (entry.parameter == "apply_work" && has_key(*at.value, "write_work"))

@@ -212,6 +212,7 @@ void settle(Reading& reading, ServiceSettings& service, const std::string& point
   service.notes.insert(service.notes.end(), settlement.notes.begin(), settlement.notes.end());
   service.stale_because = settlement.stale_because;
   service.lost_because = settlement.lost_because;
+  service.isolation = settlement.isolation;
   service.discarded_because = settlement.discarded_because;
   service.split_because = settlement.split_because;
   service.lag_because = settlement.lag_because;

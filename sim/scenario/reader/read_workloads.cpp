@@ -104,6 +104,12 @@ class WorkloadReader {
                        "needs puts that reach a key-value store, with no application in between "
                        "(add them, or remove it)");
     }
+    if (object.has("read_again") && !(has_registers && asks_for(settings_, OperationKind::get))) {
+      reading_.problem(object.at("read_again"),
+                       "needs gets that reach a key-value store, with no application in between "
+                       "(add them, or remove it)");
+    }
+    settings_.transaction.is_routed_as_read = store && !services[*store].isolation.empty();
     if (!settings_.read_before_write)
       settings_.read_before_write = store && services[*store].keeps_siblings;
   }

@@ -127,6 +127,9 @@ const ParameterTable<WorkloadSettings>& workload() {
       duration("read_after_write", &WorkloadSettings::read_after_write,
                "a session reads back each of its acknowledged writes after this delay, in addition "
                "to the mix; never by default"),
+      duration("read_again", &WorkloadSettings::read_again,
+               "a session repeats each of its gets after this delay, in addition to the mix; never "
+               "by default"),
       choice("criticality", &WorkloadSettings::criticality,
              "request priority for load shedding (see queue_discipline)",
              {{"critical_plus", Criticality::critical_plus, "shed last"},
@@ -199,6 +202,9 @@ const ParameterTable<TransactionSettings>& transaction() {
           .between(1, most),
       integer("writes", &TransactionSettings::writes, "number of those keys that it then writes")
           .between(0, most),
+      boolean("pairs", &TransactionSettings::pairs,
+              "keys form fixed pairs, and a transaction's second key is the partner of its first; "
+              "off by default"),
   };
   return table;
 }

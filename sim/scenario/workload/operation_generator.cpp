@@ -115,6 +115,7 @@ double OperationGenerator::records_per_operation() const {
     const auto keys = static_cast<std::uint32_t>(1 + plan.more_keys.size());
     plan.writes = std::min(settings_->transaction.writes, keys);
     if (recorded) plan.writes = entry->writes.value_or(plan.writes);
+    plan.safe = plan.writes == 0 && settings_->transaction.is_routed_as_read;
     for (std::uint32_t i = 0; i < plan.writes; ++i) {
       plan.size += whole(settings_->value_size.sample(streams_.sizes), 0);
     }
@@ -140,6 +141,10 @@ std::vector<Key> OperationGenerator::draw_more_keys(Key first) {
   constexpr int most_draws = 1000;
   const KeySettings& all = settings_->keys;
   std::vector<Key> keys{first};
+  // With an odd count, the last key has the one before it.
+  if (const Key partner = (first - all.first) ^ 1U;
+      settings_->transaction.pairs == true && settings_->transaction.keys > 1)
+    keys.push_back(partner < all.count ? all.first + partner : first - 1);
   for (int draws = 0; keys.size() < settings_->transaction.keys; ++draws) {
     const Key key = draws < most_draws
                         ? keys_.choose(streams_.keys)

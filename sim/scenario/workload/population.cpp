@@ -184,6 +184,9 @@ Task<> Population::perform(std::size_t session, const Plan& plan) {
              (settings_.read_before_write == true || settings_.read_after_write)) {
     Task<> all = write_between_reads(session, plan);
     co_await std::move(all);
+  } else if (settings_.read_again && plan.kind == OperationKind::get) {
+    Task<> both = read_twice(session, plan);
+    co_await std::move(both);
   } else if (Request request = begin(session, plan); clients_.target_is_name()) {
     const Response response = co_await clients_.call(session, request, plan.draw);
     clients_.log().end(request.operation, response);
@@ -217,6 +220,15 @@ Task<> Population::write_between_reads(std::size_t session, Plan plan) {
   // A read that began in the instant of the acknowledgement would be concurrent with the write.
   const Duration delay = std::max(*settings_.read_after_write, Duration{1});
   co_await Sleep(clients_.endpoint_of(session), delay);
+  if (world_.queue.now() < settings_.stop)
+    co_await read_key(session, plan.key, scatter(~plan.draw), false);
+}
+
+Task<> Population::read_twice(std::size_t session, Plan plan) {
+  Request request = begin(session, plan);
+  const Response response = co_await clients_.call(session, request, plan.draw);
+  if (!clients_.log().end(request.operation, response)) co_return;
+  co_await Sleep(clients_.endpoint_of(session), std::max(*settings_.read_again, Duration{1}));
   if (world_.queue.now() < settings_.stop)
     co_await read_key(session, plan.key, scatter(~plan.draw), false);
 }

@@ -64,6 +64,7 @@ class Population final : public Workload, public WithClients {
   Request begin(std::size_t session, const Plan& plan);
   void add_statements(Request& request, const Plan& plan);
   Task<> perform(std::size_t session, const Plan& plan);
+  Task<> read_twice(std::size_t session, Plan plan);
   Task<> modify(std::size_t session, Plan plan);
   Task<> write_between_reads(std::size_t session, Plan plan);
   Task<Response> read_key(std::size_t session, Key key, std::uint64_t draw, bool is_part);

@@ -107,6 +107,8 @@ struct KeySettings {
 struct TransactionSettings {
   std::uint32_t keys = 2;
   std::uint32_t writes = 2;  ///< at most as many
+  std::optional<bool> pairs;
+  bool is_routed_as_read = false;  ///< It writes nothing, and its store has read replicas.
 };
 
 /// A query asks for all rows that have one of an attribute's values (check/history/attribute.hpp).
@@ -187,6 +189,7 @@ struct WorkloadSettings {
   std::vector<Later> later{};
   std::optional<bool> read_before_write{};  ///< derived, if the scenario does not say
   std::optional<Duration> read_after_write{};
+  std::optional<Duration> read_again{};
 };
 
 }  // namespace faultline

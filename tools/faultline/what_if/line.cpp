@@ -139,7 +139,10 @@ Line parse_line(const std::string& word, const std::vector<std::string>& overrid
     const auto link = link_of(word);
     for (const std::string& each : link ? link->settings : split_word(word).settings)
       add_edit(line, each, true, nullptr, overrides);
-    line.name = store_meant(split_word(word).name);
+    const std::string head = split_word(word).name;
+    // A bare value, as in postgres:serializable, has become a setting.
+    const bool is_bare = link && link->part.role == "store" && link->configuration.empty();
+    line.name = store_meant(is_bare ? head.substr(0, head.find(':')) : head);
     const bool is_store =
         word_meant(line.name.substr(0, line.name.find(':')), store_names(registry())).has_value();
     line.source = is_store ? Line::Source::store : Line::Source::example;
@@ -154,7 +157,8 @@ Line parse_line(const std::string& word, const std::vector<std::string>& overrid
   // A sloppy quorum decides what RF counts.
   std::ranges::stable_partition(line.edits,
                                 [](const Edit& each) { return each.name.ends_with("sloppy"); });
-  // A pattern and sequential keys turn the puts of --writes into other kinds.
+  // A pattern and sequential keys turn the puts of --writes into other kinds. Later options replace
+  // the load and the keys that a pattern brings.
   for (const char* first : {"pattern", "writes"})
     std::ranges::stable_partition(line.edits, [=](const Edit& each) { return each.name == first; });
   return line;

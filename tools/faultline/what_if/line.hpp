@@ -28,7 +28,9 @@ inline constexpr auto shorthands = std::to_array<Shorthand>({
     {"writes", Layer::workload, "SHARE", "the share of writes, such as 10%"},
     {"pattern", Layer::workload, "NAME",
      "what clients do: read-your-writes (each write is read back at once, or as in "
-     "read-your-writes:200ms), read-modify-write, scatter-gather (queries without the shard key), "
+     "read-your-writes:200ms), monotonic-reads (each read is repeated), read-modify-write, the "
+     "transactions lost-update, write-skew and transfer, deletes, lock (a job holds a lock for at "
+     "most 10s, or as in lock:30s), scatter-gather (queries without the shard key), "
      "or ycsb-a to ycsb-f"},
     {"keys", Layer::workload, "N|KIND",
      "the number of keys, such as 1M, or uniform, zipf, hot (one key gets half of the requests, or "

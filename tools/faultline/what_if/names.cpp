@@ -146,6 +146,7 @@ Matches matches_of(const Json& scenario, const std::string& name) {
   };
   const bool names_chain = has_chain_title(scenario);
   std::vector<std::string> preferred;  // It is a main setting of these services.
+  std::vector<std::string> yielding;   // These mean it only if no other service has it.
   for (const auto& [owner, service] : member_at(scenario, {"services"}).items()) {
     const Model* const model = model_in(scenario, service);
     if (model == nullptr) continue;
@@ -155,8 +156,17 @@ Matches matches_of(const Json& scenario, const std::string& name) {
     if (service.contains("endpoints") &&
         (names_chain || name != "work" || scenario["services"].size() == 1))
       keys.emplace("work", "work");
+    const Part part = part_of(service).value_or(Part());
+    if (std::ranges::count(part["yields"], Json(name)) > 0) {
+      yielding.push_back(owner);
+      continue;
+    }
     search(owner + ".", pointer_to("/services", owner), keys);
-    if (part_of(service).value_or(Part()).is_main(name)) preferred.push_back(owner);
+    if (part.is_main(name)) preferred.push_back(owner);
+  }
+  if (found.names.empty()) {
+    for (const std::string& owner : yielding)
+      search(owner + ".", pointer_to("/services", owner), {{name, name}});
   }
   const bool prefers_main = preferred.size() == 1 && (names_chain || namesake(scenario).empty());
   if (const std::string own = (prefers_main ? preferred[0] : namesake(scenario)) + "." + name;

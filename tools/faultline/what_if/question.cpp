@@ -20,6 +20,7 @@
 #include "tools/faultline/chains/wiring.hpp"
 #include "tools/faultline/what_if/faults.hpp"
 #include "tools/faultline/what_if/names.hpp"
+#include "tools/faultline/what_if/patterns.hpp"
 #include "tools/faultline/what_if/setup.hpp"
 #include "tools/faultline/what_if/table_partitions.hpp"
 #include "tools/faultline/what_if/workloads.hpp"
@@ -214,6 +215,7 @@ void Question::set(const std::string& pointer, const Json& value) {
 }
 
 void Question::set_workloads(const Edit& option) {
+  if (option.name == "pattern" && is_listed_pattern(option.value)) return set_pattern(option);
   const Edit* rival = nullptr;
   if (option.name == "keys" && !is_key_count(option.value)) rival = line_.find("skew");
   if (option.name == "pattern" && in_lower_case(option.value).starts_with("ycsb"))
@@ -222,6 +224,22 @@ void Question::set_workloads(const Edit& option) {
   const Json edits = workload_edits(option.name, option.value, read());
   for (const auto& [pointer, value] : edits.items()) set(pointer, value);
   if (option.name == "pattern") assumptions_.push_back("pattern " + option.value);
+}
+
+void Question::set_pattern(const Edit& option) {
+  const Json edits =
+      pattern_assignments(option.value, document_.root(), read(), !is(Line::Source::file));
+  for (const auto& [pointer, value] : edits.items()) {
+    const Json::json_pointer place(pointer);
+    // These are defaults, which later settings replace without a contradiction.
+    if (value.is_null()) {
+      document_.erase(place.parent_pointer().to_string(), place.back());
+    } else {
+      document_.set(pointer, value.dump());
+      pattern_defaults_[pointer] = option.option;
+    }
+  }
+  assumptions_.push_back("pattern " + option.value);
 }
 
 void Question::set_cluster(const Edit& option) {
@@ -534,7 +552,9 @@ Scenario Question::read() const {
     for (const Problem& problem : error.problems()) {
       Problem located = problem;
       if (!is(Line::Source::file)) located.line = 0;
-      for (const auto& [pointer, option] : options_) {
+      auto origins = options_;
+      origins.insert(pattern_defaults_.begin(), pattern_defaults_.end());
+      for (const auto& [pointer, option] : origins) {
         if ((problem.pointer + "/").starts_with(pointer + "/"))
           located = {option, 0, 0, "", fmt::format("in {}: {}", line_.word, problem.message)};
       }

@@ -51,6 +51,7 @@ class Question {
   void apply(Layer layer, const std::function<void(Edit&)>& step);
   void set(const std::string& pointer, const Json& value);
   void set_workloads(const Edit& option);
+  void set_pattern(const Edit& option);
   void set_cluster(const Edit& option);
   bool warn_if_no_effect(const std::string& pointer, const Edit& setting) const;
   bool set_real_setting(const std::string& pointer, const Edit& setting);
@@ -67,7 +68,8 @@ class Question {
   double timer_ = 0;
   double end_ = 0;  ///< of the recovery from the last fault, in seconds
   std::string applying_;
-  std::map<std::string, std::string> options_;  ///< that set them, by JSON pointer
+  std::map<std::string, std::string> options_;           ///< that set them, by JSON pointer
+  std::map<std::string, std::string> pattern_defaults_;  ///< The same of what a pattern has set.
   std::map<std::string, bool> translated_;  ///< pointers that real settings have set: by a switch?
   std::vector<std::string> assumptions_;
   std::vector<std::string> brief_setup_;  ///< before any change of the load

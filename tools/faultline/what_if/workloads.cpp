@@ -110,7 +110,8 @@ Json pattern_edits(const std::string& value, const Json& workload) {
   WorkloadSettings ycsb;
   if (!name.starts_with("ycsb-") || !apply_ycsb(name.substr(5), ycsb)) {
     throw BadValue(
-        "unknown pattern (write read-your-writes, read-modify-write, scatter-gather, or ycsb-a to "
+        "unknown pattern (write read-your-writes, monotonic-reads, read-modify-write, lost-update, "
+        "write-skew, transfer, deletes, lock, scatter-gather, or ycsb-a to "
         "ycsb-f)");
   }
   // A workload's own mix and keys would win over those of its preset.
