@@ -285,7 +285,7 @@ std::optional<Finding> finding_of_aborts(const Summary& run) {
     largest = each.affected / workload.all().operations;
     found = finding(
         Aborts{among_several(run, workload), each.affected, workload.all().operations, each.verdict,
-               run.isolation("level").empty() ? "" : summary::abort_cause(run, each)},
+               run.isolation("level").empty() ? "" : summary::abort_cause(run, each.verdict.of)},
         each.of);
   }
   return found;

@@ -155,7 +155,7 @@ LostUpdates lost_updates_in(const Summary& run) {
   for (const Service& each : run.services) {
     if (!(each.all().numbers("late_writes") > 0)) continue;
     all.because = fmt::format(
-        "{} sent {} after its lock had expired (ttl), and no fencing token stopped that (fencing)",
+        "the lock had expired (ttl) before {} sent {}, and no fencing token was checked (fencing)",
         each.name, wording::counted(each.all().numbers("late_writes"), "write"));
   }
   return all;
@@ -218,6 +218,8 @@ std::string loss_cause_text(const summary::LossCause& loss) {
        "The node that took over had stopped replicating when its leader lost data"},
       {LossKind::leader_restart, resumed + "copied it"},
       {LossKind::replication_stopped, resumed + "stopped replicating and kept their data"},
+      {LossKind::purged_tombstone,
+       "They were deletes, and an old row replaced each once its tombstone was dropped (gc_grace)"},
       {LossKind::restart, "The nodes that had them lost their data in a crash"}};
   const std::string end = loss.because.empty() ? "." : "; " + loss.because + ".";
   if (loss.split_brain && (!loss.cause || loss.cause == LossKind::conflict)) return split + end;

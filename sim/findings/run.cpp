@@ -148,6 +148,7 @@ class RunFindings {
                       (harm.quantity.of == each.of || harm.cause.service == each.of);
              });
     };
+    add(finding_of_prevented_anomalies(run_));
     add(finding_of_rejections(run_));
     for (const Finding& each : findings_of_shards(run_)) add(each);
     for (const Finding& each : findings_of_monitors(run_)) {

@@ -113,6 +113,7 @@ Findings findings_of_tcp(const Summary& run);
 
 // isolation.cpp
 Finding finding_of_write_skew(const Summary& run, const Workload& workload);
+std::optional<Finding> finding_of_prevented_anomalies(const Summary& run);
 std::string isolation_verdict_text(const Summary& run);
 
 }  // namespace faultline::findings

@@ -150,7 +150,7 @@ class HarmList {
     for (const Conflicts& each : run_.diagnosis.conflicts) {
       if (each.of != workload.name) continue;
       add(HarmClass::failures, {each.of, "aborts"},
-          {each.verdict.of, "conflict", abort_cause(run_, each)})
+          {each.verdict.of, "conflict", abort_cause(run_, each.verdict.of)})
           .is_trifle = each.affected < trifle_share * workload.all().operations;
     }
     if (const Measured share = workload.all().numbers("degraded_fraction"); share > 0)
@@ -309,10 +309,9 @@ Measured MetricRef::value_in(const Summary& run) const {
   return aborted == run.diagnosis.conflicts.end() ? 0 : aborted->affected.value;
 }
 
-std::string abort_cause(const Summary& run, const Conflicts& aborts) {
-  const ServicePhase& store = run.services[aborts.verdict.of].all();
-  if (run.isolation("level").empty())
-    return "they conflicted with other requests in " + aborts.verdict.of;
+std::string abort_cause(const Summary& run, const std::string& service) {
+  const ServicePhase& store = run.services[service].all();
+  if (run.isolation("level").empty()) return "they conflicted with other requests in " + service;
   const bool by_deadlock = run.isolation("aborts_because").empty() ||
                            2 * store.numbers("deadlocks") > store.numbers("aborts");
   return by_deadlock ? "they deadlocked: " + run.isolation("deadlocks_because")

@@ -68,7 +68,7 @@ Cause largest_cause(const Episode& episode);
 /// few of the requests of a phase that is slow throughout.
 bool is_minor_slowness(const Episode& episode, const Summary& run);
 
-/// Why the store aborted these requests, as a clause.
-std::string abort_cause(const Summary& run, const Conflicts& aborts);
+/// Why a store aborted requests, as a clause.
+std::string abort_cause(const Summary& run, const std::string& service);
 
 }  // namespace faultline::summary

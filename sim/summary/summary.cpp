@@ -340,6 +340,8 @@ bool Summary::has_reads_and_writes() const {
 }
 
 const Check* Summary::strongest_check(const std::string& service) const {
+  // No level of SQL promises more.
+  if (!services[service].isolation.empty()) return isolation_check("serializable");
   for (const Check& check : checks) {
     if (measured.size() <= 1 || check.subject == service) return &check;
   }

@@ -30,7 +30,8 @@ PARTS = {
            " retry_budget=0.2"),
     "autoscaler": ("lb+autoscaler{}+app", "autoscaler", "target_utilization=0.7 max_size=5"
                    " startup_time=3s every=2s target_lag=50"),
-    "app": ("app{}+postgres", "app", "work=6ms threads=7 pool_size=3 retries=2 circuit_breaker=on"),
+    "app": ("app{}+postgres", "app", "work=6ms threads=7 pool_size=3 retries=2 circuit_breaker=on"
+            " cache_timeout=50ms"),
     "microservice": ("microservice{}+microservice", "microservice", "work=2ms threads=7 fan_out=2"
                      " retries=2 circuit_breaker=on"),
     "cache": ("app+cache{}+postgres", "cache", "entries=50 eviction=lfu ttl=1s"
@@ -41,7 +42,7 @@ PARTS = {
               " max_deliveries=3 fifo=true"),
     "worker": ("app+queue+worker{}", "worker", "work=9ms concurrency=2 ack=early idempotent=true"
                " poison_fraction=0.01"),
-    "postgres": ("app+postgres{}", "db", "work=1ms read_from=followers acks=1 shards=2"
+    "postgres": ("app+postgres{}", "db", "work=1ms read_from=followers acks=1 isolation=serializable shards=2"
                  " max_connections=50"),
     "notifier": ("notifier{}", "", "transport=polling poll_interval=3s connections=5000"
                  " heartbeat=9s"),

@@ -36,15 +36,13 @@ enum class Locking : std::uint8_t { none, for_update, version };
 /// Ways to be wrong, for tests (tests/sim/model/flaws.hpp); each is one line.
 enum class Flaw : std::uint8_t {
   none,
-  acknowledges_early,    ///< when one follower fewer has a write than was promised
-  votes_for_any_log,     ///< for a candidate that lacks what is committed, too
-  overlong_lease,        ///< trusts its lease as if all clocks were right
-  unfenced,              ///< takes entries from a leader of the past
-  skips_the_check,       ///< takes entries whatever stands before them
-  reads_unconfirmed,     ///< answers a read without making sure that it leads
-  shows_uncommitted,     ///< to a session, what may yet be taken back
-  ignores_dependencies,  ///< serializable is only snapshot isolation
-  last_updater_wins      ///< a write replaces what its snapshot lacks
+  acknowledges_early,  ///< when one follower fewer has a write than was promised
+  votes_for_any_log,   ///< for a candidate that lacks what is committed, too
+  overlong_lease,      ///< trusts its lease as if all clocks were right
+  unfenced,            ///< takes entries from a leader of the past
+  skips_the_check,     ///< takes entries whatever stands before them
+  reads_unconfirmed,   ///< answers a read without making sure that it leads
+  shows_uncommitted    ///< to a session, what may yet be taken back
 };
 
 /// See parameters() for meanings, ranges and defaults in words. After settle() every optional has a

@@ -88,7 +88,7 @@ Task<Error> Transactions::execute(Transaction& transaction) {
   if (!transaction.reads.empty() && context_.elapsed() >= transaction.deadline)
     co_return Error::timeout;
   if (parameters_.isolation == Isolation::serializable && !parameters_.locks_reads() &&
-      parameters_.flaw != Flaw::ignores_dependencies &&
+
       completes_dangerous_structure(transaction)) {
     context_.emit(aborted_transaction);
     co_return Error::conflict;
@@ -109,8 +109,7 @@ Task<Error> Transactions::lock(Transaction& transaction, std::size_t place, Lock
   if (!granted && context_.elapsed() >= transaction.deadline) co_return Error::timeout;
   if (!granted) context_.emit(deadlock);
   const bool is_outdated =
-      has_read && ((parameters_.checks_snapshot() && parameters_.flaw != Flaw::last_updater_wins &&
-                    newest(key) != transaction.snapshot[place]) ||
+      has_read && ((parameters_.checks_snapshot() && newest(key) != transaction.snapshot[place]) ||
                    (parameters_.locking == Locking::version && place < transaction.seen.size() &&
                     newest(key) != transaction.seen[place]));
   if (granted && !is_outdated) co_return Error::none;

@@ -57,7 +57,8 @@ MonitorReport RingMonitor::finish() {
   MonitorReport report;
   if (resurrected > 0) {
     report.findings.push_back(
-        {"{resurrected} deleted rows came back. A replica had missed the deletes, and no repair "
+        {"Reads returned {resurrected} deleted rows. A replica had missed the deletes, and no "
+         "repair "
          "reached it before the others dropped their tombstones (gc_grace).",
          MonitorReport::Finding::Tone::bad, "resurrected"});
   } else if (parameters_of(service()).gc_grace) {

@@ -82,7 +82,7 @@ void Application::guard_by_lock(const Step& step, const Flow& flow, Request& req
        token = lock.token](Value, Value written) {
         if (token < highest) {
           monitor->emit(fenced_write);
-          ++static_cast<EffectMonitor*>(monitor)->fenced_writes;
+
           return false;
         }
         highest = token;

@@ -147,12 +147,6 @@ MonitorReport EffectMonitor::finish() {
     say(whole.violations - before,
         fmt::format(R"(only some of the effects "{}")", fmt::join(group, R"(", ")")));
   }
-  if (fenced_writes > 0) {
-    report.findings.push_back(
-        {"The store refused {fenced_writes} writes whose lock had expired, because a later holder "
-         "had shown a higher fencing token (fencing).",
-         MonitorReport::Finding::Tone::good, "fenced_writes", true});
-  }
   report.checks = {std::move(once), std::move(whole)};
   run.sales.report(service().name(), sales_caveat_, report);
   return report;

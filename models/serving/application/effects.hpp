@@ -83,8 +83,6 @@ class EffectMonitor final : public Monitor {
   EffectMonitor(const Service& service, std::vector<std::string> effects, std::string sales_caveat);
   MonitorReport finish() override;
 
-  std::uint64_t fenced_writes = 0;
-
  private:
   std::vector<std::string> effects_;
   std::string sales_caveat_;

@@ -125,13 +125,18 @@ std::vector<Indicator> measure_counts(const Summary& run) {
   const Diagnosis& diagnosis = run.diagnosis;
   const std::string trigger = diagnosis.episodes.empty() ? "" : diagnosis.episodes[0].trigger.kind;
   const bool none_died = std::ranges::count(Names{"pause", "slow", "link", "disk"}, trigger) > 0;
-  for (const auto& each : run.workloads)
+  for (const auto& each : run.workloads) {
     add("lost_updates", "lost updates", each.name, each.all().lost_updates, true);
+    add("write_skews", "write skews", each.name, each.all().numbers("write_skews"), true);
+  }
   for (const auto& each : run.services) {
     const auto& total = each.all().numbers;
     const summary::Sharding& shards = diagnosis.sharding[each.name];
     add("missed_records", "missed records", each.name, total("lost_records"),
         !each.consumes.empty());
+    add("resurrected", "resurrected rows", each.name, total("resurrected"), true);
+    add("late_writes", "late writes", each.name,
+        total("fenced_writes").known() ? Measured(0) : total("late_writes"), true);
     add("duplicate_effects", "duplicate effects", each.name, total("duplicate_effects"), true);
     if (!shards.reshardings.empty())
       add("keys_moved", "moved keys", each.name, shards.reshardings[0].moved, true, "fraction");

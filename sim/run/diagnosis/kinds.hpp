@@ -59,12 +59,13 @@ enum class LossKind : std::uint8_t {
   leader_restart,
   restart,
   replication_stopped,
-  stopped_successor
+  stopped_successor,
+  purged_tombstone  ///< No crash has wiped the delete, but its replicas have dropped it.
 };
 constexpr auto names_of(LossKind) {
-  return std::array{"conflict",         "sibling_limit",  "clock",   "deposed_leader",
-                    "failover",         "leader_restart", "restart", "replication_stopped",
-                    "stopped_successor"};
+  return std::array{"conflict",          "sibling_limit",   "clock",   "deposed_leader",
+                    "failover",          "leader_restart",  "restart", "replication_stopped",
+                    "stopped_successor", "purged_tombstone"};
 }
 
 template <class Enumeration>

@@ -144,6 +144,11 @@ void explain_losses(const Run& run, Diagnosis& diagnosis) {
       if (lost.how == Loss::discarded) {
         cause = LossKind::conflict;
       } else if (!lost.by_failure) {
+        if (run.scenario()
+                .as_run["services"]
+                .value(run.services()[service]->name(), Json())
+                .contains("gc_grace"))
+          cause = LossKind::purged_tombstone;
         if (wrong_clock) cause = LossKind::clock;
       } else if (lost.write != nobody && lost.node != no_endpoint) {
         cause = cause_of_rollback(run, reigns, stops, lost, !forgets.empty());
@@ -165,7 +170,9 @@ void explain_losses(const Run& run, Diagnosis& diagnosis) {
       because = store.split_because;
     if (cause == LossKind::deposed_leader && follows_a_change(run, writes[writes.size() / 2]))
       because = "a planned failover does not stop the old leader at once";
-    diagnosis.losses.push_back({service, *cause, cause == LossKind::clock ? "" : because});
+    diagnosis.losses.push_back(
+        {service, *cause,
+         cause == LossKind::clock || cause == LossKind::purged_tombstone ? "" : because});
   }
 }
 

@@ -41,10 +41,12 @@ Json store_settings(const Json& pattern, const ServiceSettings& store, const Jso
     return instead["settings"];
   }
   for (const auto& [key, value] : member_at(pattern, {"store"}).items()) {
-    if (store.model->parameters().find(key) == nullptr && pattern.contains("needs"))
-      throw BadValue(fmt::format("{} is no {}", store.name, string_at(pattern, {"needs"})));
-    if (store.model->parameters().find(key) != nullptr && !written.contains(key))
-      settings[key] = value;
+    if (store.model->parameters().find(key) != nullptr) {
+      if (!written.contains(key)) settings[key] = value;
+    } else if (!pattern["clients"].contains("transaction") ||
+               !store.model->serves(store.parameters.get(), OperationKind::transaction)) {
+      throw BadValue("needs " + string_at(pattern, {"needs"}));
+    }
   }
   return settings;
 }

@@ -108,9 +108,11 @@ std::vector<std::string> setup_of(const Scenario& scenario, bool brief, bool is_
       phrases.push_back("RF=" + shown_value(settings["replication_factor"]));
       phrases.push_back("acks=" + shown_value(settings["acks"]));
     }
-    if (!service.isolation.empty()) phrases.push_back(service.isolation.at("level"));
+
+    if (!service.isolation.empty())
+      phrases.push_back("isolation=" + string_at(settings, {"isolation"}));
     for (const char* key : {"think", "gc_grace"}) {
-      if (settings.contains(key))
+      if (settings.value(key, Json("0s")) != "0s")
         phrases.push_back(fmt::format("{}={}", key, shown_value(settings[key])));
     }
     if (const auto manager = preset_text(service, "setup", "failover", "");
