@@ -49,7 +49,7 @@ struct Aborts {
   Finding text() const {
     if (!because.empty()) {
       return {
-          .harm = fmt::format("{}{} aborted ({}).", wording::counted(aborted, "transaction"),
+          .harm = fmt::format("{}{} aborted ({} of all requests).", wording::counted(aborted, "transaction"),
                               joined_by("of", workload), wording::percent(aborted / operations)),
           .tone = Tone::bad,
           .chart = "availability",

@@ -357,6 +357,11 @@ class EpisodeWording {
           wording::rounded(hot->consumer_rate, 2));
     }
     std::string text = wording::sentence(limit_clause(limit)) + limit_details(limit);
+        if (limit.resource == "locks" && !run_.isolation("level").empty() &&
+        run_.services[limit.of].all().numbers("deadlocks") > 0)
+      text = wording::sentence(limit_clause(limit)) +
+             " Deadlocked transactions kept their locks until each deadlock was detected "
+             "(deadlock_timeout), and the queue behind them caused more deadlocks.";
     if (limit.cold_factor > 1)
       text += fmt::format(" New nodes were cold, and needed up to {:g} times the CPU (cold_for).",
                           limit.cold_factor);

@@ -99,7 +99,7 @@ struct Settlement {
   bool reads_own_writes = false;    ///< a session does, though other reads may be stale
   bool keeps_siblings = false;      ///< a write replaces only the versions that its client has read
   std::string discarded_because{};  ///< lost_because, for writes that a promoted replica had
-  /// Of a store with an isolation level: "level", the check that it "promises", and the clauses
+  /// A store with an isolation level sets "level", the check that it "promises", and the clauses
   /// "loses_because", "skews_because", "aborts_because" and "deadlocks_because".
   std::map<std::string, std::string> isolation{};
 };

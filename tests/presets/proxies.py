@@ -111,6 +111,11 @@ class OtherParts(unittest.TestCase):
         run = Run("pgbouncer+postgres:nodes=1", "--load", "100/s", "--crash", "db@5s+2s", "--duration", "25s")
         self.assertEqual((run.served(8, 20), run.served(21, 25)), (0, 1))
 
+    def test_pgbouncer_does_not_wait_after_a_timeout_beside_a_dead_standby(self):
+        run = Run("pgbouncer+postgres", "--load", "100/s", "--crash", "db/2@2s+20s", "--pause", "db/0@5s+1500ms",
+                  "--duration", "20s")
+        self.assertEqual(run.served(9, 20), 1)
+
     def test_cloudfront_keeps_old_copies_and_outlives_its_origin(self):
         run = Run("cloudfront+postgres", "--keys", "20", "--writes", "10%", "--load", "100/s")
         self.assertGreater(run.clients()["stale_fraction"], 0.9)

@@ -57,12 +57,14 @@ Task<Response> Proxy::serve(Request request) {
 
 Task<Response> Proxy::serve_if_connected(Request request) {
   if (context_.elapsed() < reconnects_at_) co_return refused(Error::unavailable);
-  Response response = co_await Cache::serve(std::move(request));
-  const auto refuses = [this](EndpointId server) {
-    return context_.endpoint().world().endpoint(server).refuses_connections();
-  };
+  Response response = co_await Cache::serve(request);
+  const World& world = context_.endpoint().world();
+  const auto& servers = context_.service().upstreams.front().nodes;
+  const auto refuses = [&](EndpointId server) { return world.endpoint(server).refuses_connections(); };
+  // A call that ran out of time had a connection, and so had one that a healthy store turned away.
   if (response.error == Error::unavailable && context_.elapsed() >= reconnects_at_ &&
-      std::ranges::any_of(context_.service().upstreams.front().nodes, refuses)) {
+      context_.elapsed() < request.deadline && std::ranges::any_of(servers, refuses) &&
+      Inquiry{world, request, context_.self()}.obstacle_among(servers)) {
     reconnects_at_ = context_.elapsed() + *reconnect_delay_;
   }
   co_return response;

@@ -51,8 +51,8 @@ struct Entry {
   /// yet. They weigh something, and change nothing.
   std::uint32_t unwritten = 0;
   Duration query_work{0};  ///< see ApplyQueue::Write
-  /// Of a commit with several rows, of which `key` and `value` are the first. `size` is that of
-  /// all.
+  /// A commit with several rows lists them here. Then `key` and `value` describe its first row,
+  /// and `size` covers all rows.
   const Statements* statements = nullptr;
 
   /// In place of the session of an entry without a value: it deletes the row of its key.

@@ -88,7 +88,6 @@ Task<Error> Transactions::execute(Transaction& transaction) {
   if (!transaction.reads.empty() && context_.elapsed() >= transaction.deadline)
     co_return Error::timeout;
   if (parameters_.isolation == Isolation::serializable && !parameters_.locks_reads() &&
-
       completes_dangerous_structure(transaction)) {
     context_.emit(aborted_transaction);
     co_return Error::conflict;

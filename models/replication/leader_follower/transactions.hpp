@@ -33,7 +33,7 @@ const Figures& transaction_figures();
 class Transactions {
  public:
   struct Transaction {
-    std::uint64_t begun = 0;  ///< Its place among all beginnings and ends is also its name.
+    std::uint64_t begun = 0;  ///< This logical time also identifies the transaction.
     std::optional<std::uint64_t> ended{};
     std::vector<Key> reads{}, writes{};
     std::vector<Value> snapshot{}, seen{};  ///< These have a value for each of `reads`.

@@ -88,8 +88,7 @@ const ParameterTable<Parameters>& Quorum::parameters() {
           .between(0.01, 0.9999),
       duration("gc_grace", &Parameters::gc_grace,
                "a write without data is a delete, and its tombstone is dropped after this time, as "
-               "are older hints; never by default")
-          .above(Duration::zero()),
+               "are older hints in hint files; never by default"),
       duration("hint_window", &Parameters::hint_window,
                "a strict quorum stores no more hints for a replica that has been away this long "
                "(Cassandra: max_hint_window); no limit by default"),
@@ -237,6 +236,8 @@ void derive_rest(Parameters& parameters, Settlement& out) {
       out.notes.push_back("write_versions: quorum follows from " + preference_of(parameters));
     }
   }
+  if (parameters.gc_grace && parameters.versions != Versions::last_writer_wins)
+    out.problems.push_back({"gc_grace", "tombstones are not modelled with siblings (use cassandra, or set versions=last_writer_wins)"});
   if (!parameters.handoff_after) parameters.handoff_after = parameters.timeout * 3 / 5;
 }
 

@@ -58,10 +58,9 @@ MonitorReport RingMonitor::finish() {
   if (resurrected > 0) {
     report.findings.push_back(
         {"Reads returned {resurrected} deleted rows. A replica had missed the deletes, and no "
-         "repair "
-         "reached it before the others dropped their tombstones (gc_grace).",
+         "hint or repair reached it before the others dropped their tombstones (gc_grace).",
          MonitorReport::Finding::Tone::bad, "resurrected"});
-  } else if (parameters_of(service()).gc_grace) {
+  } else if (has_tombstones) {
     report.findings.push_back(
         {purged.empty()
              ? "No deleted row came back: every tombstone outlived the run (gc_grace)."

@@ -27,6 +27,7 @@ class RingMonitor final : public Monitor, public TokenAware {
   std::uint64_t past_limit = 0;
   std::map<Key, Timestamp> purged;  ///< This is the latest tombstone that a replica has dropped.
   std::uint64_t resurrected = 0;
+  bool has_tombstones = false;
 
  private:
   struct Replay {

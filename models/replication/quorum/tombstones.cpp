@@ -13,6 +13,7 @@ Duration Quorum::grace_left(const Record& record) const {
 }
 
 Task<> Quorum::purge_when_due(Key key, Record tombstone) {
+  monitor_->has_tombstones = true;
   co_await background_sleep(context_, std::max(grace_left(tombstone), Duration::zero()));
   const Record* const held = durable_.records.find(key);
   if (held == nullptr || !held->same(tombstone)) co_return;

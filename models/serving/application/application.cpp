@@ -332,7 +332,7 @@ Task<Application::Status> Application::run_once(const Step& step, Flow& flow, Sc
     if (status.hit && !step.on_hit.empty()) {
       status = co_await run_steps(step.on_hit, flow, scope, last);
     } else if (!status.hit && !step.on_miss.empty() && (!status.failed() || goes_on)) {
-      if (status.failed() && step.caches) report_failed_cache_read(step, asked);
+      if (status.failed() && step.caches) report_failed_cache_read(step, asked, flow.request.deadline);
       status = co_await run_miss(step, flow, scope, last);
     }
   }
@@ -349,13 +349,13 @@ Task<Application::Status> Application::run_once(const Step& step, Flow& flow, Sc
 }
 
 /// A timeout is reported at most once a second, because each report is kept.
-void Application::report_failed_cache_read(const Step& step, Time asked) {
+void Application::report_failed_cache_read(const Step& step, Time asked, Time deadline) {
   emit(failed_cache_read);
   const Time now = context_.elapsed();
   const Duration timeout = options_of(step, parameters_.call, parameters_.cache_timeout).timeout;
-  if (step.timeout || now - asked < timeout || now < next_cache_report_) return;
+  if (step.timeout || now < std::min(asked + timeout, deadline) || now < next_cache_report_) return;
   next_cache_report_ = now + std::chrono::seconds(1);
-  emit(cache_timed_out, static_cast<std::uint64_t>(timeout / std::chrono::milliseconds(1)));
+  emit(now < deadline ? cache_timed_out : cache_outwaited, static_cast<std::uint64_t>(timeout / std::chrono::milliseconds(1)));
 }
 
 }  // namespace faultline::application

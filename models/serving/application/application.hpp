@@ -112,6 +112,10 @@ inline constexpr Reason cache_timeouts{
     Reason::Role::change,
     "{service} gave up on its cache after {number} ms, and went on without it", "cache_timeout",
     "x0.2"};
+inline constexpr Reason cache_waits{Reason::Role::change,
+                                    "{service} waited for its cache until its clients gave up",
+                                    "cache_timeout", "100ms"};
+inline constexpr EventKind cache_outwaited = EventKind{"waited for the cache"}.with(cache_waits);
 inline constexpr EventKind cache_timed_out = EventKind{"cache timed out"}.with(cache_timeouts);
 
 /// The lock of the request had expired when it sent a write.
@@ -255,7 +259,7 @@ class Application final : public ModelNode<Application>, public Stateless {
   Task<Response> call_pooled(const Step& step, const Flow& flow, Request request);
   Duration pool_timeout(const Step& step, const Flow& flow) const;
   void guard_by_lock(const Step& step, const Flow& flow, Request& request);
-  void report_failed_cache_read(const Step& step, Time asked);
+  void report_failed_cache_read(const Step& step, Time asked, Time deadline);
   bool is_hit(const Step& step, const Request& request, const Response& response) const;
   void remember_version(const Step& step, Flow& flow, Key key, Value version) const;
   std::optional<StoreLog::Store> store_of(const Step& step) const;

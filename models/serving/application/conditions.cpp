@@ -74,15 +74,13 @@ void Application::guard_by_lock(const Step& step, const Flow& flow, Request& req
     if (step.put && context_.elapsed() >= lock.expires) emit(late_write);
     return;
   }
+    if (!step.put) return;
   std::uint64_t& highest = run_.fences[{store_name(*step.route), request.key}];
-  if (step.get) highest = std::max(highest, lock.token);
-  if (!step.put) return;
   request.set_body(condition_of(
       [&highest, &versions = run_.versions, monitor = context_.service().monitor,
        token = lock.token](Value, Value written) {
         if (token < highest) {
           monitor->emit(fenced_write);
-
           return false;
         }
         highest = token;

@@ -228,7 +228,7 @@ void Application::settle(Parameters& parameters, const ServiceView&, Settlement&
 
 Figures Application::figures(const Parameters& parameters) {
   std::vector<const EventKind*> kinds{&background_failure, &store_miss, &failed_cache_read,
-                                      &cache_timed_out};
+                                      &cache_timed_out, &cache_outwaited};
   for (const EventKind& kind : parameters.metrics->kinds) kinds.push_back(&kind);
   if (parameters.limits_recursion) kinds.push_back(&recursion_limit_hit);
   if (!effects_of(parameters.endpoints).empty()) {

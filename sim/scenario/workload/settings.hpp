@@ -108,7 +108,7 @@ struct TransactionSettings {
   std::uint32_t keys = 2;
   std::uint32_t writes = 2;  ///< at most as many
   std::optional<bool> pairs;
-  bool is_routed_as_read = false;  ///< It writes nothing, and its store has read replicas.
+  bool is_routed_as_read = false;  ///< It writes nothing, and its store has isolation levels.
 };
 
 /// A query asks for all rows that have one of an attribute's values (check/history/attribute.hpp).

@@ -119,7 +119,21 @@ class Levels(unittest.TestCase):
         self.assertIn("had no effect", screen("postgres:serializable --duration 3s"))
 
 
+class Causes(unittest.TestCase):
+    def test_a_collapse_by_deadlocks_names_their_timeout(self):
+        busy = "--pattern transfer --load 200/s"
+        self.assertIn("(deadlock_timeout)", screen("postgres:locking=for_update", busy))
+        self.assertLess(Run("postgres:locking=for_update,deadlock_timeout=50ms", busy).db["deadlocks"], 10)
+
+    def test_a_cache_timeout_that_outlasts_the_clients_is_named(self):
+        self.assertIn("cache_timeout", screen("app:cache_timeout=2s+redis+postgres --pause redis --load 100/s"))
+
+
 class OtherChapters(unittest.TestCase):
+    def test_hints_deliver_the_deletes_of_a_short_outage(self):
+        self.assertEqual(Run("cassandra --pattern deletes --crash db/0@10s+5s").db["resurrected"], 0)
+        self.assertEqual(call("run riak --pattern deletes").returncode, 2)
+
     def test_a_row_returns_only_if_a_replica_misses_its_tombstone(self):
         away = "--pattern deletes --crash db/0@10s+30s --duration 130s --load 50/s"
         self.assertGreater(Run("cassandra", away).db["resurrected"], 0)
