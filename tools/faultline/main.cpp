@@ -383,8 +383,10 @@ int parse_and_run(int argc, char** argv) {
   CLI::App* lessons =
       add(running, "lessons", "List the study path, or find the lessons that answer a question");
   lessons->add_option("WORDS", topic, "a term, a question, or a topic of the study path");
+  std::string cards;
+  lessons->add_option("--cards", cards, "write the lessons as flashcards that Anki imports")->type_name("FILE");
   lessons->footer(
-      "example: faultline lessons\n"
+      "example: faultline lessons week 1\n"
       "example: faultline lessons thundering herd\n"
       "example: faultline lessons can a failover lose data");
   LabOptions serving;
@@ -523,7 +525,7 @@ int parse_and_run(int argc, char** argv) {
     suggest_lessons(argument->results());
     return exit_bad_input;
   }
-  if (lessons->parsed()) return lessons_command(topic);
+  if (lessons->parsed()) return lessons_command(topic, cards);
   if (placement->parsed()) return placement_command(placing);
   if (models->parsed()) return models_command(model);
   if (report->parsed()) return report_command(reporting);

@@ -12,6 +12,7 @@
 #include "sim/run/result/caveats.hpp"
 #include "sim/run/result/manifest.hpp"
 #include "sim/run/result/write.hpp"
+#include "sim/scenario/json/json_parser.hpp"
 #include "sim/scenario/scaling/scale_down.hpp"
 #include "sim/scenario/schema/builtin_metrics.hpp"
 #include "sim/summary/harms.hpp"
@@ -117,7 +118,7 @@ bool is_overloaded(const Json& summary, const std::string& phase) {
 }
 
 Json parameter_json(const std::string& pointer, const std::string& name,
-                    const std::vector<Json>& values) {
+                    const std::vector<Json>& values, const Scenario& scenario) {
   const auto all = [&](const auto& is) { return std::all_of(values.begin(), values.end(), is); };
   const char* kind = "text";
   if (all([](const Json& value) { return value.is_number(); })) kind = "number";
@@ -133,8 +134,14 @@ Json parameter_json(const std::string& pointer, const std::string& name,
       for (const std::string& text : texts) numbers.push_back(parse_quantity(text, common));
     }
   }
-  return {{"pointer", pointer}, {"name", name},       {"values", values},
+  Json parameter = {{"pointer", pointer}, {"name", name},       {"values", values},
           {"kind", kind},       {"numbers", numbers}, {"unit", unit}};
+  // An axis names the service that it changes, unless there is no other.
+  for (const ServiceSettings& each : scenario.services) {
+    if (member_at(scenario.as_run, {"services"}).size() > 1 && pointer.starts_with(pointer_to("/services", each.name) + "/"))
+      parameter["owner"] = {{"name", each.name}, {"consumes", each.model->consumes()}};
+  }
+  return parameter;
 }
 
 Json sweep_head(const SweepPlan& plan) {
@@ -155,7 +162,7 @@ Json sweep_head(const SweepPlan& plan) {
   }
   for (std::size_t i = 0; i < plan.settings().axes.size(); ++i) {
     head["parameters"].push_back(
-        parameter_json(plan.settings().axes[i].pointer(), plan.names()[i], values_of(plan, i)));
+        parameter_json(plan.settings().axes[i].pointer(), plan.names()[i], values_of(plan, i), base));
     head["base"][plan.settings().axes[i].pointer()] = plan.base_values()[i];
   }
   return head;

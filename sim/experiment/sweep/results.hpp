@@ -10,7 +10,7 @@ namespace faultline {
 
 /// One of the "parameters" of sweep.json.
 Json parameter_json(const std::string& pointer, const std::string& name,
-                    const std::vector<Json>& values);
+                    const std::vector<Json>& values, const Scenario& scenario);
 
 /// The sum of a metric over the workloads of a result, or of a summary of trials.
 double total_of(const Json& summary, const std::string& phase, const std::string& metric);

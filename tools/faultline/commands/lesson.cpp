@@ -26,7 +26,7 @@ const CLI::Option* option_beyond_lesson(const CLI::App& command) {
   for (const CLI::Option* option : command.parse_order()) {
     if (!is_one_of(option->get_group(), {"Load", "Design"}) &&
         !is_one_of(option->get_single_name(),
-                   {"SCENARIO", "lesson", "seed", "jobs", "out", "open"}))
+                   {"SCENARIO", "lesson", "seed", "jobs", "out", "open", "no-report"}))
       return option;
   }
   return nullptr;
@@ -45,6 +45,19 @@ std::vector<std::string> course_script(const std::string& name, Json request) {
 int become_script(const std::vector<std::string>& script) {
   become_command(script);
   return exit_internal;
+}
+
+/// `sections` has the values of --lesson.
+Json request_for(const RunOptions& options, const std::vector<std::string>& sections) {
+  Json request = {{"program", os::program_path()},
+                  {"files", options.scenarios},
+                  {"name", sections.empty() || sections.back() == "true" ? "" : sections.back()},
+                  {"needsTable", !sections.empty()},
+                  {"set", options.overrides},
+                  {"jobs", options.jobs},
+                  {"out", options.out}};
+  if (options.seed) request["set"].push_back("/seed=" + std::to_string(*options.seed));
+  return request;
 }
 
 }  // namespace
@@ -70,22 +83,23 @@ int lesson_command(const CLI::App& command, const RunOptions& options) {
   if ((options.scenarios.size() > 1) != (command.get_name() == "compare"))
     refuse("--lesson", "wrong number of files (use run for one, and compare for several)");
   check_jobs(options.jobs);
-  const std::vector<std::string>& sections = command.get_option("--lesson")->results();
-  Json request = {{"program", os::program_path()},
-                  {"files", options.scenarios},
-                  {"name", sections.empty() || sections.back() == "true" ? "" : sections.back()},
-                  {"needsTable", !sections.empty()},
-                  {"set", options.overrides},
-                  {"jobs", options.jobs},
-                  {"out", options.out}};
-  if (options.seed) request["set"].push_back("/seed=" + std::to_string(*options.seed));
+    const std::vector<std::string>& sections = command.get_option("--lesson")->results();
+  Json request = request_for(options, sections);
+  request["draws"] = !options.no_report;
   const std::vector<std::string> script = course_script("print.mjs", request);
-  const auto print = [&] { return become_script(script); };
+const auto print = [&] { return become_script(script); };
   return options.open ? in_child(print, console()) : print();
 }
 
-int lessons_command(const std::vector<std::string>& words) {
-  return become_script(course_script("list.mjs", {{"words", words}, {"isHint", false}}));
+int draw_lesson(const RunOptions& options, const std::vector<std::string>& sections, const Json& figure) {
+  Json request = request_for(options, sections);
+  request["figure"] = figure;
+  const std::vector<std::string> script = course_script("print.mjs", request);
+  return in_child([&] { return become_script(script); }, console());
+}
+
+int lessons_command(const std::vector<std::string>& words, const std::string& cards) {
+  return become_script(course_script("list.mjs", {{"words", words}, {"isHint", false}, {"cards", cards}}));
 }
 
 void suggest_lessons(std::vector<std::string> words) {

@@ -11,8 +11,11 @@ bool asks_for_lesson(const CLI::App& command, const RunOptions& options);
 /// `command` is `run` or `compare`, parsed. Returns the exit status, or throws BadInput.
 int lesson_command(const CLI::App& command, const RunOptions& options);
 
-/// `faultline lessons`. Returns the exit status, or throws BadInput.
-int lessons_command(const std::vector<std::string>& words);
+/// `plot LESSON`. `sections` has the values of --lesson, and `figure` a "size" and a "title".
+int draw_lesson(const RunOptions& options, const std::vector<std::string>& sections, const Json& figure);
+
+/// `faultline lessons`, which writes flashcards if `cards` names a file. Returns the exit status, or throws BadInput.
+int lessons_command(const std::vector<std::string>& words, const std::string& cards);
 
 /// Lists on standard error the lessons that match the unknown names among `words`, or else an
 /// unknown setting or metric.

@@ -102,8 +102,9 @@ Json page_json(const findings::Page& page, const summary::Summary& run) {
 }
 
 void write_page(const std::string& folder, const findings::Page& page,
-                const summary::Summary& run) {
+                const summary::Summary& run, const Json& lesson) {
   Json json = page_json(page, run);
+  if (!lesson.is_null()) json["lesson"] = lesson;
   if (run.trials.known()) {
     // The diagram and some tables show the first trial.
     const std::string first = folder + "/result.json";
@@ -127,7 +128,9 @@ void write_page(const std::string& out, const findings::Page& page,
 void write_findings(const std::string& folder) {
   if (!Manifest(folder).offers("result.json")) return;
   const summary::ComparedRun run = stored_run(folder);
-  write_page(folder, findings::page_of_run(run, stored_setup(folder), true), run.summary);
+  const Json earlier = parse_or_discard(std::ifstream(folder + "/findings.json"));
+  write_page(folder, findings::page_of_run(run, stored_setup(folder), true), run.summary,
+             member_at(earlier, {"lesson"}));
 }
 
 void write_advice(const std::string& folder) {

@@ -39,6 +39,7 @@ CLI::App* add_plot_command(CLI::App& app, plot::PlotOptions& options) {
       "messages of a stale_read or a lost_write")
       ->check(CLI::IsMember({"operations", "roles", "stale_read", "lost_write"}).description(""))
       ->excludes("--x", "--y", "--cdf");
+  command->add_flag("--lesson", options.lesson, "--lesson=SECTION chooses among the file's lessons");
   add("--of", options.of, "NAME", "only this workload or service");
   complete_with(add("--phase", options.phase, "PHASE", "before, during or after the fault, or all"),
                 {"before", "during", "after", "all"});
@@ -67,6 +68,7 @@ CLI::App* add_plot_command(CLI::App& app, plot::PlotOptions& options) {
       "  sharding     load (with --x shard or node), imbalance, keys_moved, moved_bytes\n"
       "  others       any metric of a phase in run --json, such as staleness.time_max\n\n"
       "example: faultline plot mongodb --shards 4 --skew 1.2 --x shard --y load\n"
+      "example: faultline plot cache/write-back\n"
       "example: faultline plot cassandra:ONE cassandra:QUORUM --x load=1000/s,5000/s --y p99\n"
       "example: faultline plot quorum:ap --x R=1..3 --series W=1..3 --y stale_reads --out "
       "stale.pdf\n"
