@@ -1,26 +1,22 @@
-// Which tables a command with --lesson prints.
+// Which section a command with --lesson prints.
 import {existsSync} from 'node:fs';
 import {dirname, resolve} from 'node:path';
 
 import {at, InputError} from './errors.mjs';
-import {readPage} from './page.mjs';
 import {join} from './portable.mjs';
 import {readSections} from './sections.mjs';
-
-/** @typedef {import('./page.mjs').Page} Page @typedef {import('./sections.mjs').Section} Section */
-
-/** @type {(page: Page, section: Section) => Page['tables']} */
-const tablesOf = ({tables}, {from, to}) =>
-  tables.filter((table) => from <= table.from && table.from < to);
 
 /** @type {(run: string[], file: string) => boolean} */
 export const isRunOf = (run, file) => resolve(run[0]) === resolve(file);
 
+/** @type {(section: import('./sections.mjs').Section, files: string[]) => boolean} */
+const runsAll = (section, files) =>
+  files.every((file) => section.files.some((each) => isRunOf([each], file)));
+
 /** @type {(file: string) => boolean} Does the page beside it have a table that runs it? */
 export function hasTable(file) {
   const path = join(dirname(file), 'README.md');
-  const tables = existsSync(path) ? readPage(path).tables : [];
-  return tables.some(({cells}) => cells.some(({run}) => isRunOf(run, file)));
+  return existsSync(path) && readSections('', path).some((section) => runsAll(section, [file]));
 }
 
 /**
@@ -33,13 +29,9 @@ export function findLesson(files, name, isNamed = false) {
   const [part, folder] = name.toLowerCase().replaceAll(' ', '-').split('/').reverse();
   const path = join(dirname(files[0]), folder ? `../${folder}` : '', 'README.md');
   if (!existsSync(path)) throw new InputError(`there is no ${path} (name a file of the course)`);
-  const page = readPage(path);
-  const all = readSections('', path).flatMap((section) => {
-    const tables = tablesOf(page, section).filter(({cells}) =>
-      files.every((file) => cells.some(({run}) => isRunOf(run, file))),
-    );
-    return tables.length > 0 ? [{page, section, tables, name: section.id.replace(/.*#/, '')}] : [];
-  });
+  const all = readSections('', path)
+    .filter((section) => runsAll(section, files))
+    .map((section) => ({path, section, name: section.id.replace(/.*#/, '')}));
   if (all.length === 0) {
     throw new InputError(`${path} has no table of ${files.join(' and ')} (remove --lesson)`);
   }
@@ -51,17 +43,16 @@ export function findLesson(files, name, isNamed = false) {
   return {...found, others};
 }
 
-/** @type {(page: Page) => string[]} A section's commands must print all of its tables. */
+/** @type {(page: import('./page.mjs').Page) => string[]} A section's commands must print it. */
 export const unprintedTables = (page) =>
-  readSections('', page.file).flatMap((section) => {
-    const lines = page.lines.slice(section.from, section.to);
-    const commands = lines.join('\n').replaceAll('\\\n', '').match(/^faultline (run|compare) .*/gm);
-    const printed = (commands ?? []).flatMap((command) => {
+  readSections('', page.file).flatMap(({id, from, to, experiments}) => {
+    const text = page.lines.slice(from, to).join('\n').replaceAll('\\\n', '');
+    const isPrinted = text.match(/^faultline (run|compare) .*/gm)?.some((command) => {
       const [, paths, name = ''] = /^\w+ \w+ (.+\.json) +--lesson(?:=(\S+))?(?: --out \S+)?$/.exec(command) ?? [];
       const files = paths?.split(/ +/).map((path) => join(page.file, '../..', ...path.split('/').slice(-2)));
-      return files ? at(section.id, () => findLesson(files, name).tables) : [];
-    }).map(({place}) => resolve(place));
-    return tablesOf(page, section)
-      .filter(({place}) => commands && !printed.includes(resolve(place)))
-      .map(({place}) => `${place}: no command of its section prints this table; use --lesson[=SECTION]`);
+      const found = files && at(id, () => findLesson(files, name));
+      return found && resolve(found.path) === resolve(page.file) && found.section.from === from;
+    });
+    if (isPrinted !== false || experiments.length === 0) return [];
+    return `${page.file}:${from + 1}: no command of this section prints its tables; use --lesson[=SECTION]`;
   });

@@ -121,7 +121,7 @@ export function readEntries(course) {
     for (const topic of topics.split(/[,;] /)) describe(linked(link, topic), '', topic);
   }
   for (const [link, meaning] of rowsOf('../docs/glossary.md'))
-    describe(linked(link, plain(link)), plain(link), plain(meaning));
+    describe(linked(link, plain(link)), `${plain(link)} ${/(?<=Also: ).*/.exec(meaning) ?? ''}`, plain(meaning));
   for (const [question, answer, link] of rowsOf('interview.md'))
     describe(
       entries.find(({name}) => name === plain(link)),
@@ -129,4 +129,10 @@ export function readEntries(course) {
       answer,
     );
   return entries;
+}
+
+/** @type {(course: string) => string[]} The topics that the glossary lists as not simulated. */
+export function readDeclined(course) {
+  const glossary = readFileSync(join(realpathSync(course), '../docs/glossary.md'), 'utf8');
+  return /^Not simulated: ([^]*?)\.$/m.exec(glossary)?.[1].split(/,\s/) ?? [];
 }

@@ -1,35 +1,26 @@
-// `faultline lessons`: prints the study path, or the lessons that match some words.
-import {readFileSync} from 'node:fs';
-import {dirname, join} from 'node:path';
+// `faultline lessons`: prints the study path, one of its weeks, or the lessons that match some words.
+import {dirname} from 'node:path';
 
-import {firstOfEach, readEntries} from './entries.mjs';
-import {search, stemsOf} from './search.mjs';
-import {plain} from './sections.mjs';
+import {BadInput} from '../report/json.mjs';
+import {writeCards} from './cards.mjs';
+import {firstOfEach, readDeclined, readEntries} from './entries.mjs';
+import {refusalOf, search, stemsOf} from './search.mjs';
+import {entriesOfWeek, readWeeks} from './study_path.mjs';
 import {screenWidth, wrap} from './words.mjs';
 
 const maxMatches = 6;
 
 /** @type {(course: string) => string[]} */
 function studyPath(course) {
-  const [, path] =
-    /^## Study path([^]*?)^## /m.exec(readFileSync(join(course, 'README.md'), 'utf8')) ?? [];
-  const weeks = path
-    .split(/^\*\*/m)
-    .slice(1)
-    .flatMap((week) => {
-      const topics = [...week.matchAll(/\[(.*?)\]\((\w+)\/README\.md(#)?/g)].map(
-        ([, topic, page, isSection]) => (isSection ? plain(topic) : page),
-      );
-      return [
-        week.split('**')[0],
-        ...wrap(topics.join('; '), screenWidth - 2).map((line) => `  ${line}`),
-      ];
-    });
+  const weeks = readWeeks(course).flatMap(({title, topics}) => [
+    title,
+    ...wrap(topics.map(({name}) => name).join('; '), screenWidth - 2).map((line) => `  ${line}`),
+  ]);
   return [
     ...weeks,
     '',
-    'Name a topic, a term or a question to get its lessons and their commands:',
-    ...['caching', 'designs', 'can a failover lose data'].map(
+    'Name a week, a topic, a term or a question to get its lessons and their commands:',
+    ...['week 1', 'caching', 'can a failover lose data'].map(
       (words) => `  faultline lessons ${words}`,
     ),
   ];
@@ -38,11 +29,24 @@ function studyPath(course) {
 /** @type {(entry: import('./entries.mjs').Entry) => string[]} */
 const linesOf = ({label, name}) => [...wrap(label), `  faultline run ${name}`];
 
-/** @param {{course: string, words: string[], isHint: boolean}} request  A hint follows an error. */
-function list({course, words, isHint}) {
+/**
+ * @param {{course: string, words: string[], isHint: boolean, cards?: string}} request  A hint
+ *   follows an error.
+ */
+function list({course, words, isHint, cards}) {
   const query = words.join(' ').trim();
-  if (stemsOf(query).length === 0 && !isHint) return console.log(studyPath(course).join('\n'));
+  if (stemsOf(query).length === 0 && !isHint && !cards) return console.log(studyPath(course).join('\n'));
   const entries = readEntries(course);
+  const refusal = refusalOf(readDeclined(course), query);
+  if (refusal && isHint) return console.error(`\n${refusal}`);
+  if (refusal) throw new BadInput(refusal);
+  const [, number] = /^week ?(\d+)$/i.exec(query) ?? [];
+  const weeks = readWeeks(course);
+  const week = weeks[Number(number) - 1];
+  if (number && !week && !isHint) throw new BadInput(`${query}: the study path has weeks 1 to ${weeks.length}`);
+  if (cards && query && !week) throw new BadInput(`--cards: takes a week or the whole course (remove "${query}")`);
+  if (cards) return writeCards(course, week ? entriesOfWeek(week, entries) : entries, cards);
+  if (week) return console.log([week.title, '', ...entriesOfWeek(week, entries).flatMap(linesOf)].join('\n'));
   const {found, unknown} = search(entries, query);
   const best = firstOfEach(firstOfEach(found, 'name'), 'id').slice(0, isHint ? 3 : maxMatches);
   if (isHint) {
@@ -50,12 +54,7 @@ function list({course, words, isHint}) {
       console.error(['', 'These lessons match:', ...best.flatMap(linesOf)].join('\n'));
     return;
   }
-  if (best.length === 0) {
-    process.exitCode = 2;
-    return console.error(
-      wrap(`${query}: no lesson matches (faultline lessons lists the topics)`).join('\n'),
-    );
-  }
+  if (best.length === 0) throw new BadInput(`${query}: no lesson matches (faultline lessons lists the topics)`);
   // The name of a page lists all of its sections, and "designs" lists the designs.
   const isQuery = (/** @type {string} */ text) => stemsOf(text).join() === stemsOf(query).join();
   const page = entries.filter(({folder, topic}) => isQuery(folder) || isQuery(topic));
@@ -78,7 +77,8 @@ function list({course, words, isHint}) {
 try {
   list(JSON.parse(process.argv[2]));
 } catch (error) {
-  if (!(error instanceof Error && 'syscall' in error)) throw error;
-  console.error(`lessons: ${error.message} (reinstall faultline)`);
+  if (error instanceof BadInput) console.error(wrap(error.message).join('\n'));
+  else if (error instanceof Error && 'syscall' in error) console.error(`lessons: ${error.message} (reinstall faultline)`);
+  else throw error;
   process.exitCode = 2;
 }

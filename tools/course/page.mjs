@@ -11,12 +11,7 @@ import {describesRun, runsOf, words} from './words.mjs';
 /**
  * @typedef {import('./table.mjs').Table} Table
  * @typedef {import('./words.mjs').Run} Run
- * @typedef {object} Plot
- * @property {string} mark
- * @property {number[][]} panels  the table's metrics in each panel
- * @property {string} title
- * @property {boolean} log
- * @property {Table} table
+ * @typedef {import('./experiment.mjs').Plot & {table: Table}} Plot
  * @typedef {{kind: 'diagram', runs: Run[]} | {kind: 'chart', runs: Run[], name: string} |
  *     {kind: 'plot', runs: Run[], plot: Plot} |
  *     {kind: 'picture', runs: Run[], command: string[], folder: string} |
@@ -36,7 +31,7 @@ import {describesRun, runsOf, words} from './words.mjs';
  * @param {Table | undefined} table
  * @returns {Plot}
  */
-function readPlot(text, table) {
+export function readPlot(text, table) {
   const match = /^(bar|line) (\d+(?:[,+]\d+)*) "(.+)"( log)?$/.exec(text);
   if (!match) throw new InputError('write: plot bar|line METRIC[,METRIC...] "TITLE" [log]');
   if (!table) throw new InputError('a plot needs a generated table above it');

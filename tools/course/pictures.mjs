@@ -2,8 +2,11 @@
 import {basename} from 'node:path';
 
 import {InputError} from './errors.mjs';
+import {chartOf} from './experiment.mjs';
 import {minified} from './minify.mjs';
+import {experimentOf} from './sections.mjs';
 import {drawnBy} from './simulate.mjs';
+import {valueOf} from './table.mjs';
 
 /**
  * @typedef {import('./page.mjs').Picture} Picture
@@ -19,7 +22,7 @@ const maxBytes = 40_000;
  * @param {string[]} files  tell runs of one name apart
  * @returns {Promise<{name: string, spec: object}>}
  */
-async function chartOf(name, runs, files) {
+async function reportChart(name, runs, files) {
   const {chartsOfComparison, chartsOfRun} = await import('../report/charts/index.mjs');
   const {toldApart} = await import('../report/read.mjs');
   const results = toldApart(runs.map(({result}) => result), files);
@@ -30,6 +33,24 @@ async function chartOf(name, runs, files) {
   if (chart?.spec) return chart;
   const names = all.filter(({spec}) => spec).map((each) => each.name);
   throw new InputError(`the report has no chart "${name}"; it has ${names.join(', ')}`);
+}
+
+/** @type {(plot: import('./page.mjs').Plot, outcomes: Outcomes) => import('./experiment.mjs').Chart} */
+function checkedChart({table, ...plot}, outcomes) {
+  const chart = chartOf({...experimentOf(table, (cell) => valueOf(cell, outcomes)), plot}, '');
+  chart.panels.forEach((points, i) => {
+    const wanted = plot.panels[i].join('+');
+    if (!points.some(({number}) => number !== null && (!plot.log || number > 0))) {
+      throw new InputError(`metric ${wanted} has no numbers to plot`);
+    }
+    if (new Set(points.map(({label, series}) => `${label}|${series}`)).size < points.length) {
+      throw new InputError('the rows and the columns of a plotted table need distinct labels');
+    }
+    if (new Set(points.flatMap(({number, unit}) => (number === null ? [] : unit))).size > 1) {
+      throw new InputError(`metrics ${wanted} share a panel, so give them one unit`);
+    }
+  });
+  return chart;
 }
 
 /** @type {(picture: Picture, outcomes: Outcomes, program: string) => Promise<string>} */
@@ -46,7 +67,7 @@ async function render(picture, outcomes, program) {
   const {pictured} = await import('../report/picture.mjs');
   if (picture.kind === 'chart') {
     const files = picture.runs.map(([scenario]) => basename(scenario, '.json'));
-    return pictured(await chartOf(picture.name, runs, files));
+    return pictured(await reportChart(picture.name, runs, files));
   }
   if (picture.kind === 'atlas') {
     const {capTradeOff} = await import('../report/charts/cap_trade_off.mjs');
@@ -54,8 +75,8 @@ async function render(picture, outcomes, program) {
     if (!spec) throw new InputError('an atlas needs two or more stores');
     return pictured({name: 'atlas', spec});
   }
-  const {plotSpec} = await import('./plot.mjs');
-  return pictured({name: 'plot', spec: plotSpec(picture.plot, outcomes)});
+  const {lessonSpec} = await import('../report/charts/lesson.mjs');
+  return pictured({name: 'plot', spec: lessonSpec(checkedChart(picture.plot, outcomes))});
 }
 
 /** @type {(picture: Picture, outcomes: Outcomes, program: string) => Promise<string>} */

@@ -35,6 +35,19 @@ const termsOf = (text) =>
     ),
   );
 
+/** @type {WeakMap<object, {weight: number, texts: string[][], meanLength: number}[]>} */
+const indexes = new WeakMap();
+
+/** The lab searches the same items at each key press. @param {Record<string, any>[]} items */
+function indexOf(items) {
+  const fields = indexes.get(items) ?? Object.entries({headings: 4, summary: 1.5, body: 0.4}).map(([name, weight]) => {
+    const texts = items.map((item) => termsOf(item[name]));
+    return {weight, texts, meanLength: texts.reduce((sum, text) => sum + text.length, 0) / texts.length};
+  });
+  indexes.set(items, fields);
+  return fields;
+}
+
 /**
  * The items that match, best first. Those that score under 40 % of the best are left out.
  * @template {{headings: string, summary: string, body: string}} T
@@ -43,14 +56,7 @@ const termsOf = (text) =>
  * @returns {{found: T[], unknown: string[]}} with the words that no item has
  */
 export function search(items, query) {
-  const fields = Object.entries({headings: 4, summary: 1.5, body: 0.4}).map(([name, weight]) => {
-    const texts = items.map((item) => termsOf(item[/** @type {'body'} */ (name)]));
-    return {
-      weight,
-      texts,
-      meanLength: texts.reduce((sum, text) => sum + text.length, 0) / texts.length,
-    };
-  });
+  const fields = indexOf(items);
   const scores = items.map(() => 0);
   const known = new Set();
   for (const term of new Set(termsOf(query))) {
@@ -77,4 +83,10 @@ export function search(items, query) {
       .map((i) => items[i]),
     unknown: wordsOf(query).filter((word) => !known.has(stem(word))),
   };
+}
+
+/** @type {(declined: string[], query: string) => string} The reply, if it asks for one of them. */
+export function refusalOf(declined, query) {
+  const topic = declined.find((each) => stemsOf(each).every((word) => stemsOf(query).includes(word)));
+  return topic ? `${topic} is not simulated: faultline models load, latency and faults.` : '';
 }

@@ -1,16 +1,19 @@
-// A lesson's sections as the lab shows them. docs/internals/lessons.md describes what it reads.
+// Reads the sections of a page, each of which is a lesson. docs/internals/lessons.md describes what it reads.
 import {existsSync, readFileSync} from 'node:fs';
 import {dirname} from 'node:path';
 
 import {readButtons} from './buttons.mjs';
 import {at, InputError} from './errors.mjs';
+import {runsIn} from './experiment.mjs';
+import {readPlot} from './page.mjs';
 import {join} from './portable.mjs';
-import {readTable, splitRow} from './table.mjs';
+import {readTable} from './table.mjs';
 import {runsOf, words} from './words.mjs';
 
 /**
  * @typedef {import('./words.mjs').Run} Run  Its file is relative to the course's folder.
  * @typedef {{run: Run, template: string, text: string}} Cell  With the text that the lesson prints.
+ * @typedef {import('./experiment.mjs').Experiment} Experiment
  * @typedef {{label: string, cells: (Cell | null)[]}} Case
  * @typedef {{run: Run, set: string[], note: string} & import('./buttons.mjs').Button} Change
  * @typedef {object} Section
@@ -22,7 +25,8 @@ import {runsOf, words} from './words.mjs';
  * @property {string} answer
  * @property {string} statedAnswer  empty if the answer is only the section's first sentence
  * @property {string[]} paragraphs
- * @property {string} corner  what the cases differ in
+ * @property {(Experiment & {from: number, to: number})[]} experiments
+ * @property {string} corner  The lab's table is a part of the first experiment.
  * @property {string[]} metrics
  * @property {Case[]} cases
  * @property {Change[]} changes
@@ -74,30 +78,51 @@ function readLabComment(text) {
 const tableComment = /^<!-- lessons\b(?!.*-->)/;
 
 /**
- * The section's first generated table, with a row for each case.
- * @param {string} folder @param {string[]} lines @param {string} [chosen]  metrics, as "1,3"
+ * @param {import('./table.mjs').Table} table
+ * @param {(cell: import('./table.mjs').Cell) => object} [valueOf]  It replaces a stored text.
+ * @returns {Experiment}
  */
-function readCases(folder, lines, chosen) {
-  const start = lines.findIndex((line) => tableComment.test(line));
-  if (start < 0) return {corner: '', metrics: [], cases: []};
-  const {cells, metrics, cases} = readTable(folder, lines, start);
-  const generated = [...new Set(cells.map(({metric}) => metric))].sort((a, b) => a - b);
-  const shown = chosen?.split(',').map(Number) ?? generated;
-  const missing = shown.find((metric) => !generated.includes(metric));
-  if (missing !== undefined) throw new InputError(`the table has no generated metric ${missing}`);
-  const rows = cases.map((label, i) => ({
-    label: plain(label),
-    cells: shown.map((metric) => {
-      const cell = cells.find((each) => each.case === i && each.metric === metric);
-      if (!cell) return null;
-      return {run: cell.run, template: cell.template, text: splitRow(lines[cell.row])[cell.column]};
+export function experimentOf({texts, cells, byColumn}, valueOf) {
+  const [[corner, ...metrics], ...rows] = texts.map((row) => row.map(plain));
+  const cases = rows.map(([label, ...own], r) => ({
+    label,
+    cells: own.map((text, m) => {
+      const cell = cells.find((each) => each.case === r + 1 && each.metric === m + 1);
+      return cell ? {text, run: cell.run, template: cell.template, ...valueOf?.(cell)} : {text};
     }),
   }));
-  return {
-    corner: plain(cases[0]),
-    metrics: shown.map((metric) => plain(metrics[metric])),
-    cases: rows.filter((row) => row.cells.some(Boolean)),
-  };
+  return {corner, metrics, cases, byColumn};
+}
+
+/**
+ * The section's generated tables, each with its first plot and its lines in the page.
+ * @type {(folder: string, lines: string[], from: number) => Section['experiments']}
+ */
+function readExperiments(folder, lines, from) {
+  const starts = [...lines.keys()].filter((i) => tableComment.test(lines[i]));
+  return starts.map((start, i) => {
+    const table = {place: `line ${from + start + 1}`, ...readTable(folder, lines, start)};
+    const [text] = /(?<=^<!-- lessons plot ).*?(?= *-->)/m.exec(lines.slice(start, starts[i + 1]).join('\n')) ?? [];
+    const plot = text ? {...readPlot(text, table), table: undefined} : undefined;
+    return {...experimentOf(table), plot, from: from + table.from, to: from + table.to};
+  });
+}
+
+/**
+ * The simulated cells of an experiment, which the lab shows as a table.
+ * @param {Experiment | undefined} experiment @param {string} [chosen]  metrics, as "1,3"
+ */
+function casesOf(experiment, chosen) {
+  const {corner = '', metrics = [], cases = []} = experiment ?? {};
+  const generated = [...metrics.keys()].filter((m) => cases.some(({cells}) => cells[m].run));
+  const shown = chosen?.split(',').map((metric) => Number(metric) - 1) ?? generated;
+  const missing = shown.find((m) => !generated.includes(m));
+  if (missing !== undefined) throw new InputError(`the table has no generated metric ${missing + 1}`);
+  const rows = cases.map(({label, cells}) => ({
+    label,
+    cells: shown.map((m) => (cells[m].run ? /** @type {Cell} */ (cells[m]) : null)),
+  }));
+  return {corner, metrics: shown.map((m) => metrics[m]), cases: rows.filter((row) => row.cells.some(Boolean))};
 }
 
 const ownerPattern = /^\/(?:services|workloads)\/([^/=]+)\//;
@@ -147,7 +172,8 @@ export function proseOf(text) {
 function readSection(course, folder, text, from) {
   const lines = text.split('\n');
   const lab = readLabComment(text);
-  const table = readCases(folder, lines, lab.metrics);
+  const experiments = readExperiments(folder, lines, from);
+  const table = casesOf(experiments[0], lab.metrics);
   const opened = lab.open ? runsOf(folder, words(lab.open)) : [];
   const missing = opened.find(([path]) => !existsSync(join(course, path)));
   if (missing) throw new InputError(`there is no file ${missing[0]}`);
@@ -166,13 +192,10 @@ function readSection(course, folder, text, from) {
   const paragraphs = prose.filter((block) => block !== quote && !tries.includes(block));
   const title = plain(lines[0].replace(/^#+/, ''));
   const [view, service] = lab.view?.split(' of ') ?? [];
-  const [, plotTitle] = /lessons plot .*"(.+)"/.exec(text) ?? [];
+  const plotTitle = experiments.find(({plot}) => plot)?.plot?.title;
   const [claim] = (paragraphs[0] ?? '').replace(/ \(.*?\)/g, '').split(/(?<=.{20}\.) (?=[A-Z])/);
   const changes = readChanges(tries, [...opened, ...asWritten, ...named, ...tabled], course);
   const buttons = readButtons(text, changes.length);
-  const tables = lines.flatMap((line, i) =>
-    tableComment.test(line) ? readTable(folder, lines, i) : [],
-  );
   return {
     id: `${folder}#${anchorOf(title)}`,
     from,
@@ -182,10 +205,11 @@ function readSection(course, folder, text, from) {
     answer: plain(answer || plotTitle || claim),
     statedAnswer: plain(answer || (question && plotTitle) || ''),
     paragraphs,
+    experiments,
     ...table,
     changes: changes.map((change, i) => ({...change, ...buttons[i]})),
     runs: opened.length > 0 ? opened : [first],
-    files: [...new Set(tables.flatMap(({cells}) => cells.map(({run}) => run[0])))],
+    files: [...new Set(runsIn(experiments).map(([file]) => file))],
     charts: lab.charts?.split(', ') ?? [],
     view,
     service,

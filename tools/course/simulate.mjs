@@ -26,7 +26,7 @@ import {keyOf, slowMark} from './words.mjs';
  * @param {string} [cwd]
  * @returns {Promise<string>} its standard output
  */
-function execute(program, command, cwd) {
+export function execute(program, command, cwd) {
   const env = {...process.env, COLUMNS: '100', NO_COLOR: '1', LC_ALL: 'C.UTF-8'};
   const options = {cwd, env, maxBuffer: 2 ** 28};
   return new Promise((done, fail) => {
@@ -43,7 +43,7 @@ function execute(program, command, cwd) {
  * @param {(folder: string) => Promise<T>} action
  * @returns {Promise<T>}
  */
-async function inTemporaryFolder(action) {
+export async function inTemporaryFolder(action) {
   const folder = mkdtempSync(join(tmpdir(), 'lessons-'));
   try {
     return await action(folder);

@@ -20,6 +20,8 @@ import {describesRun, keyOf, runsOf, words} from './words.mjs';
  * @property {Cell[]} cells
  * @property {string[]} metrics  the labels of the templates; the table's corner comes first
  * @property {string[]} cases  the same for the cases
+ * @property {boolean} byColumn  Each case is a column.
+ * @property {string[][]} texts  Those of the page, by case and metric, with the labels first.
  * @property {string[]} differs  the keys in which the cases are said to differ
  */
 
@@ -100,10 +102,12 @@ export function readTable(folder, lines, start) {
   const [top, side] = [table[0], table.filter((_, r) => r !== 1).map((row) => row[0])];
   const differs = axes.differs.flatMap(words);
   const [metrics, cases] = inRows ? [side, top] : [top, side];
-  return {from: header, to: after, cells, differs, metrics, cases};
+  const rows = table.filter((_, r) => r !== 1);
+  const texts = inRows ? top.map((_, c) => rows.map((row) => row[c])) : rows;
+  return {from: header, to: after, cells, differs, metrics, cases, byColumn: inRows, texts};
 }
 
-/** @type {(cell: Cell, outcomes: Outcomes) => import('./metrics.mjs').Value} */
+/** @type {(cell: {run: Run, template: string}, outcomes: Outcomes) => import('./metrics.mjs').Value} */
 export const valueOf = ({run, template}, outcomes) =>
   at(keyOf(run), () => fillTemplate(outcomes(run), template));
 

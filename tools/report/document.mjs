@@ -52,3 +52,6 @@ ${scripts(charts, runtime)}
 </html>
 `;
 }
+
+/** @type {(document: string, html: string) => string} Puts `html` at the top of a page. */
+export const withOpening = (document, html) => document.replace('<main>\n', (start) => start + html);

@@ -2,7 +2,8 @@
 
 /**
  * @typedef {{pointer: string, name: string, unit?: string | null,
- *   numbers?: number[] | null}} Parameter
+ *   numbers?: number[] | null, owner?: {name: string, consumes: boolean}}} Parameter
+ *   It has an `owner` if the scenario has several services.
  */
 
 /**
@@ -48,13 +49,15 @@ function describe({pointer: key, name}) {
 }
 
 /**
- * "load"; "timeout of db" if another of `all` is a timeout too.
+ * "load"; "timeout of db" if there are other services, or another of `all` is a timeout too.
  * @type {(parameter: Parameter, all?: Parameter[]) => string}
  */
 export function parameterName(parameter, all = []) {
   const {owner, words} = describe(parameter);
   const alike = all.map(describe).filter((each) => each.words === words);
-  if (alike.length < 2) return words;
+  if (alike.length < 2 && !parameter.owner) return words;
+  if (parameter.owner?.consumes && words === 'nodes') return `consumers of ${owner}`;
+  if (alike.length < 2) return `${words} of ${owner}`;
   const ownerTells = owner && alike.filter((each) => each.owner === owner).length === 1;
   return ownerTells ? `${words} of ${owner}` : `${words} (${wordsOf(parameter.name)})`;
 }

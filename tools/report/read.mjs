@@ -45,6 +45,7 @@ export function readFindings(directory) {
     settings,
     (each) => typeof each?.setting === 'string' && Array.isArray(each.values),
   );
+  check('lesson/blocks', decided.lesson ? decided.lesson.blocks : [], (each) => each?.text ?? each?.rows?.[0], 'paragraphs and tables');
   check('names', decided.names ?? [], (each) => typeof each === 'string');
   check('table', decided.table ?? [], (row) => Array.isArray(row?.cells) && !row.cells.includes(null), 'rows');
   return {...decided, findings, settings};
@@ -86,7 +87,7 @@ export function readRun(directory, {restoredScope} = {}) {
   const filmed = join(directory, 'spacetime.json');
   const spacetime = existsSync(filmed) ? readJson(filmed) : null;
   const layout = join(directory, 'architecture.json');
-  const {findings, page, facts, facts_of_trials: factsOfTrials} = readFindings(directory);
+  const {findings, page, facts, facts_of_trials: factsOfTrials, lesson} = readFindings(directory);
   return {
     directory,
     result,
@@ -94,6 +95,7 @@ export function readRun(directory, {restoredScope} = {}) {
     page,
     facts,
     factsOfTrials,
+    lesson,
     architecture: existsSync(layout) ? readArchitecture(layout) : null,
     series: readTimeSeries(join(directory, 'timeseries.csv'), restoredScope),
     // A plug-in's sequence takes the place of the diagram that is stored with it.

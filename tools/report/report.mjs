@@ -35,6 +35,7 @@ import {capPage, chartsOfCap} from './pages/cap.mjs';
 import {bottlenecksDiagram, capacityPage, readCapacity} from './pages/capacity.mjs';
 import {comparisonPage} from './pages/comparison.mjs';
 import {chartsOfExplanation, explanationPage, readExplanation} from './pages/explain.mjs';
+import {withLesson} from './pages/lesson.mjs';
 import {
   chartsOfResilience,
   readResilience,
@@ -99,7 +100,7 @@ function comparisonReport(out, folders) {
   const aliases = decided.names ? [] : folders.map((each) => basename(each));
   const opening = {...decided, folders: aliases, diagrams};
   const page = () => comparisonPage(runs, comparison, charts, runtimeSources(), links, opening);
-  return {folder: out, name: 'report.html', charts, diagrams, page};
+  return withLesson({folder: out, name: 'report.html', charts, diagrams, page}, decided.lesson);
 }
 
 /** @type {(folder: string) => Report} */
@@ -109,7 +110,7 @@ function runReport(folder) {
   const diagram = architectureSection(run);
   const diagrams = [{name: 'architecture', svg: diagram?.svg}];
   const page = () => runPage(run, charts, runtimeSources(), diagram);
-  return {folder, name: 'report.html', charts, diagrams, page};
+  return withLesson({folder, name: 'report.html', charts, diagrams, page}, run.lesson);
 }
 
 /** @type {(folder: string) => Report} */

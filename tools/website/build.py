@@ -21,13 +21,21 @@ ROOT = Path(__file__).resolve().parents[2]
 PROGRAM = Path(os.environ.get("FAULTLINE", ROOT / "build/tools/faultline/faultline")).resolve()
 MARKDOWN = MarkdownIt().enable(["table", "strikethrough"]).use(anchors_plugin, max_level=6)
 MODULE = Path(os.environ.get("FAULTLINE_MODULE", ROOT / "build-web/tools/faultline")).resolve()
-# Prints each section that the lab can open, with its runs if it is a core lesson.
-SECTIONS = """import {readCourse} from './tools/lab/server/course.mjs';
+# Prints each section that the lab can open, with its runs if it is a core lesson, and the chart of
+# its first table if the page has none.
+SECTIONS = """import {chartOf} from './tools/course/experiment.mjs';
+import {readCourse} from './tools/lab/server/course.mjs';
+import {lessonSpec} from './tools/report/charts/lesson.mjs';
+import {pictured} from './tools/report/picture.mjs';
 const {start, lessons, problems} = readCourse();
 if (problems.length > 0) throw problems.join('; ');
-const sections = lessons.flatMap((lesson) => lesson.sections)
-  .map(({id, runs}) => [id, start.some(({ids}) => ids.includes(id)) ? runs : []]);
-console.log(JSON.stringify(Object.fromEntries(sections)));"""
+const all = {};
+for (const {id, runs, answer, experiments: [first]} of lessons.flatMap(({sections}) => sections)) {
+  const spec = first && !first.plot && lessonSpec(chartOf(first, answer));
+  all[id] = {runs: start.some(({ids}) => ids.includes(id)) ? runs : [],
+    chart: spec ? await pictured({name: id, spec}) : ''};
+}
+console.log(JSON.stringify(all));"""
 
 
 def fail(message: str) -> NoReturn:
@@ -66,7 +74,7 @@ def lab_link(page: Path, place: str) -> str:
     return f'<p><a class="md-button lab" href="{address}">Open in the lab</a></p>'
 
 
-def render(page: Path, sections: dict[str, list[list[str]]], with_lab: bool) -> str:
+def render(page: Path, sections: dict[str, dict[str, Any]], with_lab: bool) -> str:
     """The page for MkDocs: its HTML as metadata, and its headings for the table of contents."""
     tokens = MARKDOWN.parse(page.read_text("utf8"))
     outline = []
@@ -89,7 +97,10 @@ def render(page: Path, sections: dict[str, list[list[str]]], with_lab: bool) -> 
             section = f"{page.parent.name}#{anchor}"
             place = section if section in sections else first_scenario(page, tokens[i + 1:])
             below = lab_link(page, place) if with_lab and place else ""
-            if runs := sections.get(section):
+            if chart := sections.get(section, {}).get("chart"):
+                page.with_name(f"{anchor}.chart.svg").write_text(chart, "utf8")
+                below += f'<p><img src="{anchor}.chart.svg" alt="The table below as a chart"></p>'
+            if runs := sections.get(section, {}).get("runs"):
                 links = ", ".join(report_link(page, anchor, arguments) for arguments in runs)
                 below += f"<p><b>Report with replay:</b> {links}</p>"
             tokens[i + 2].type = "html_block"

@@ -5,7 +5,9 @@ import {html, render} from 'htm/preact';
 import {getCatalog, loading} from './api.mjs';
 import {Board} from './lesson/board.mjs';
 import {course} from './lesson/entry.mjs';
+import {Figure} from './lesson/figure.mjs';
 import {Suggestions} from './lesson/notes.mjs';
+import {asked, Prediction} from './lesson/prediction.mjs';
 import {Dialogs} from './panels/dialogs.mjs';
 import {Gallery} from './panels/gallery.mjs';
 import {restorePlace} from './place.mjs';
@@ -27,6 +29,8 @@ const Screen = () => html`
       : html`<section class="scoreboard" aria-label="Load and results">
           <${LoadSlider} /><${Metrics} />
         </section>`}
+    ${state.isFocused.value && state.lesson.value?.section.experiments[0] &&
+    html`<${Figure} key=${state.lesson.value.section.id} section=${state.lesson.value.section} />`}
     <${Stage} />
     <section class="history" aria-label="Timeline and charts">
       <${Timeline} />${!state.isFocused.value && html`<${Charts} />`}
@@ -44,6 +48,7 @@ function Status() {
 
 const Lab = () => html`
   <${state.file.value ? Screen : Gallery} />
+  ${asked.value && html`<${Prediction} ...${asked.value} />`}
   <${Status} />`;
 
 /** @param {KeyboardEvent} event */

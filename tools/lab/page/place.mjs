@@ -9,6 +9,7 @@ import {chosenCharts} from './screen/charts.mjs';
 import {decodeLink, isLink} from './share/link.mjs';
 import {openDesign} from './share/opening.mjs';
 import * as state from './state.mjs';
+import {tryStorage} from './storage.mjs';
 
 const {tab, selection, comparison, suggestedText, wantsControls} = state;
 const kept = {
@@ -33,15 +34,6 @@ async function followAddress() {
   if (isLink(location.hash)) await state.attempt(() => decodeLink(location.hash).then(openDesign));
   else await goTo(placeInAddress() ?? gallery);
   correctAddress();
-}
-
-/** Storage may be forbidden or full. The page still warns of leaving. @param {() => any} use */
-function tryStorage(use) {
-  try {
-    return use();
-  } catch {
-    return null;
-  }
 }
 
 function remember() {

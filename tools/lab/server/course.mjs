@@ -2,6 +2,7 @@
 import {readFileSync} from 'node:fs';
 import {join} from 'node:path';
 
+import {readDeclined, readEntries} from '../../course/entries.mjs';
 import {readSections, unlinked} from '../../course/sections.mjs';
 import {messageOf} from './errors.mjs';
 import {data} from './gallery.mjs';
@@ -36,11 +37,10 @@ export function readCourse(course = join(data, 'scenarios')) {
       ids: linksIn(item),
     })),
     lessons: [...folders].map((folder) => {
-      const [heading, introduction = ''] = read(`${folder}/README.md`).split('\n\n');
+      const [heading] = read(`${folder}/README.md`).split('\n\n');
       return {
         folder,
         title: unlinked(heading.slice(2)),
-        introduction: unlinked(introduction),
         sections: attempt(() => readSections(course, `${folder}/README.md`)) ?? [],
       };
     }),
@@ -48,9 +48,10 @@ export function readCourse(course = join(data, 'scenarios')) {
       ([, term, meaning]) => ({
         term: unlinked(term),
         meaning: unlinked(meaning),
-        link: linksIn(term)[0],
       }),
     ),
+    entries: attempt(() => readEntries(course)) ?? [],
+    declined: attempt(() => readDeclined(course)) ?? [],
     problems: [...problems],
   };
 }

@@ -324,6 +324,12 @@ function sceneGauges(markup, {name}) {
     Math.ceil(Math.log2(1 + Math.round(queue))) / queueSlots;
   const noun = (/** @type {Load} */ {resource}) =>
     shortened(resource.length > 13 ? (resource.split(' ').at(-1) ?? '') : resource, 13);
+  /** The service's own metric takes the place of a queue that is empty. @param {View} view */
+  const own = (view) => {
+    const {queue = 0, lags = false} = view.loads.get(name) ?? {};
+    return queue < 2 && !lags ? view.metric?.(name) : null;
+  };
+  const queueText = (/** @type {Load | undefined} */ load) => (load ? compact(Math.round(load.queue)) : '–');
   return [
     readout(
       markup,
@@ -336,8 +342,8 @@ function sceneGauges(markup, {name}) {
     ),
     readout(
       markup,
-      ofLoad(({lags}) => (lags ? 'lag' : 'queue'), 'queue'),
-      ofLoad(({queue}) => compact(Math.round(queue)), '–'),
+      (view) => shortened(own(view)?.title ?? (view.loads.get(name)?.lags ? 'lag' : 'queue'), 11),
+      (view) => own(view)?.text ?? queueText(view.loads.get(name)),
       bar(filled, (load) => 0.3 + filled(load), queueSlots),
     ),
   ];
@@ -363,7 +369,8 @@ function latency(markup, box) {
 function tagOf({isScene}, box, view) {
   if (box.kind === 'service') {
     const {tags, elections, loads} = view;
-    return tags?.get(box.name) ?? elections?.news.get(box.name) ?? loads.get(box.name)?.tag ?? '';
+    const tag = tags?.get(box.name) ?? elections?.news.get(box.name) ?? loads.get(box.name)?.tag;
+    return tag || shortened(view.harm?.(box.name) ?? '', 16);
   }
   const outage = isScene ? worstOf(box, view.outage) : null;
   return outage === null ? '' : `outage ${outage.toFixed(outage < 100 ? 1 : 0)} s`;

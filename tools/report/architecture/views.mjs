@@ -10,7 +10,7 @@ import {
   saturation,
 } from '../resources.mjs';
 import {columnOf, seriesIndex} from '../series_index.mjs';
-import {headlineWith} from '../services.mjs';
+import {headlineWith, metricText} from '../services.mjs';
 import {electionsAt, partitionElections} from './elections.mjs';
 import {conditionsOf, faultsOf, worstOfEachKind} from './faults.mjs';
 import {connectedParts, unique, without} from './graph.mjs';
@@ -44,6 +44,8 @@ import {faultsText, faultText, isPlanned, momentText, phaseText} from './text.mj
  * @property {Map<string, string>} [tags]  By service: a warning, in place of the tag of its load.
  * @property {(workload: string) => number | null} [p99]
  * @property {(workload: string) => number | null} [outage]  Its length; at a moment, so far.
+ * @property {(service: string) => {title: string, text: string} | null} [metric]  The service's own.
+ * @property {(service: string) => string} [harm]  The worst that it has done so far, or nothing.
  * @property {Set<string>} leaders
  * @property {import('./elections.mjs').Elections} [elections]
  * @property {Map<string, import('./faults.mjs').Condition>} conditions
@@ -239,6 +241,16 @@ export class Views {
       },
       p99: (workload) => this.#values('workload latency_p99', workload)?.[i] ?? null,
       outage: (workload) => outageAt(this, workload, null, time),
+      metric: (service) => {
+        const {metric, title, unit} = this.facts?.boxes?.[service] ?? {};
+        if (!metric) return null;
+        const value = this.result.services[service].phases[phase]?.[metric];
+        return {title, text: metricText({metrics: {[metric]: {unit}}}, metric, value)};
+      },
+      harm: (service) => {
+        const {harm = '', harm_from: from = 0} = this.facts?.boxes?.[service] ?? {};
+        return from <= time ? harm : '';
+      },
       leaders,
       elections: electionsAt(this.architecture, past, leaders, time),
       conditions: conditionsOf(faults),

@@ -81,7 +81,7 @@ function Value({section, cell, value, max, isLive}) {
  * case keeps its values, and the edit gets a row of its own. Of several, it marks the changed.
  * @param {Section} section
  */
-function rowsOf({cases}) {
+export function rowsOf({cases}) {
   const rows = cases.map(({label, cells}, i) => {
     const first = /** @type {Cell} */ (cells.find(Boolean));
     const values = cells.map(valueOf);

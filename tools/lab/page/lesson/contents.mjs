@@ -1,16 +1,25 @@
 // The course in the gallery: its first entries, all lessons, and what a search finds in them.
 import {html} from 'htm/preact';
 
+import {refusalOf, search as rank, stemsOf} from '../../../course/search.mjs';
+import {openScenario} from '../panels/gallery.mjs';
 import {openFile} from '../state.mjs';
 import {allSections, course, openSection} from './entry.mjs';
 import {withCode} from './notes.mjs';
+import {predictThen, progress} from './prediction.mjs';
 
 /** @typedef {import('./entry.mjs').Section} Section */
 
+const maxMatches = 8;
+
+const study = (/** @type {Section} */ section) => predictThen(section, () => openSection(section));
+
+const titleOf = (/** @type {Section} */ {id, title}) => (progress.value.done?.[id] ? `✓ ${title}` : title);
+
 /** @param {Section} section */
 const card = (section) => html`<button key=${section.id} class="gallery-card" data-id=${section.id}
-  onClick=${() => openSection(section)}>
-  <strong>${section.title}</strong><span>${section.question || section.answer}</span>
+  onClick=${() => study(section)}>
+  <strong>${titleOf(section)}</strong><span>${section.question || section.answer}</span>
 </button>`;
 
 export const CoreEntries = () => html`<div class="gallery-core">
@@ -37,7 +46,7 @@ export const Lessons = ({entries}) => html`<div class="gallery-topics">
       <h3>${title}</h3>
       ${sections.map(
         (section) => html`<button data-id=${section.id} title=${section.question}
-          onClick=${() => openSection(section)}>${section.title}</button>`,
+          onClick=${() => study(section)}>${titleOf(section)}</button>`,
       )}
       ${others.map(
         ({id, name, description}) => html`<button data-id=${id} title=${description}
@@ -47,32 +56,30 @@ export const Lessons = ({entries}) => html`<div class="gallery-topics">
   })}
 </div>`;
 
-/**
- * The glossary's terms and the sections that have all words: by title, by term, then by text.
- * @param {string[]} words  in lower case
- */
-export function search(words) {
-  const has = (/** @type {string[]} */ ...texts) =>
-    words.every((word) => texts.some((text) => text.toLowerCase().includes(word)));
-  const {glossary, lessons} = course.value;
-  const named = glossary.filter(({term}) => has(term));
-  const terms = named.length > 0 ? named : glossary.filter(({term, meaning}) => has(term, meaning));
-  const all = allSections();
-  const sections = new Set([
-    ...all.filter(({title, question}) => has(title, question)),
-    ...terms.flatMap(({link}) => all.find(({id}) => id === link || id.startsWith(`${link}#`)) ?? []),
-    ...all.filter(({title, answer, paragraphs, changes}) =>
-      has(title, answer, ...paragraphs, ...changes.map(({note}) => note)),
-    ),
-    ...lessons.flatMap((each) => (has(each.title, each.introduction) ? each.sections : [])),
-  ]);
-  return {terms, sections: [...sections]};
+/** What `faultline lessons` finds, and the terms of the glossary that it names. @param {string} query */
+export function search(query) {
+  const {glossary, entries, declined} = course.value;
+  const stems = stemsOf(query);
+  const refusal = refusalOf(declined, query);
+  const found = refusal || stems.length === 0 ? [] : rank(entries, query).found;
+  const terms = glossary.filter(({term}) => stems.length > 0 && stems.every((each) => stemsOf(term).includes(each)));
+  return {refusal, terms, found: found.filter(({id}, i) => found.findIndex((each) => each.id === id) === i).slice(0, maxMatches)};
+}
+
+/** A design has no section in the lab, so its scenario opens. @param {import('../../../course/entries.mjs').Entry} entry */
+function entryCard({id, label, name}) {
+  const section = allSections().find((each) => each.id === id);
+  const [path] = name.split(' ');
+  const file = `${/^designs\/[^/]+$/.test(path) ? `${path}/${path.split('/')[1]}` : path}.json`;
+  return section ? card(section) : html`<button key=${id} class="gallery-card" data-id=${id}
+    onClick=${() => openScenario(file)}><strong>${label}</strong></button>`;
 }
 
 /** @param {ReturnType<typeof search>} props */
-export const FoundEntries = ({terms, sections}) => html`
+export const FoundEntries = ({refusal, terms, found}) => html`
   <section class="gallery-terms" aria-label="Glossary">
+    ${refusal && html`<p>${refusal}</p>`}
     ${terms.map(({term, meaning}) => html`<p><b>${term}</b>: ${withCode(meaning)}</p>`)}
   </section>
-  ${sections.length > 0 &&
-  html`<h2>In the course</h2><div class="gallery-grid">${sections.map(card)}</div>`}`;
+  ${found.length > 0 &&
+  html`<h2>In the course</h2><div class="gallery-grid">${found.map(entryCard)}</div>`}`;

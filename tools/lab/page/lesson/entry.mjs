@@ -19,7 +19,7 @@ import {systemsOf} from './systems.mjs';
  */
 
 export const course = signal(
-  /** @type {Course} */ ({start: [], lessons: [], glossary: [], problems: []}),
+  /** @type {Course} */ ({start: [], lessons: [], glossary: [], entries: [], declined: [], problems: []}),
 );
 
 /** In the gallery's order. @returns {Section[]} */

@@ -13,8 +13,8 @@ import {chosenRows, rowsIn} from './entry.mjs';
  *   One diagram, and the rows whose system it shows.
  */
 
-/** The room of each of two diagrams in a window of 1280 x 720. */
-const halfStage = {width: 600, height: 360};
+/** The room of each of two diagrams beside the chart, in a window of 1280 x 720. */
+const halfStage = {width: 335, height: 360};
 
 export const colorOf = (/** @type {number} */ row) => palette[row % palette.length];
 

@@ -4,19 +4,21 @@ import {useEffect, useRef} from 'preact/hooks';
 import {parse, View} from 'vega';
 import {compile} from 'vega-lite';
 
-/** @param {{spec: any}} props */
-export function Chart({spec}) {
+import {withSafeLabels} from '../../../report/labels.mjs';
+
+/**
+ * `specIn` gives a chart of several panels for a size, since Vega fits only one.
+ * @param {{spec?: any, specIn?: (width: number, height: number) => any}} props
+ */
+export function Chart({spec, specIn}) {
   const element = useRef(/** @type {HTMLElement | null} */ (null));
   useEffect(() => {
     const container = /** @type {HTMLElement} */ (element.current);
-    const fitted = compile({
-      ...spec,
-      title: undefined,
-      background: 'transparent',
-      width: container.clientWidth,
-      height: container.clientHeight,
-      autosize: {type: 'fit', contains: 'padding'},
-    });
+    const {clientWidth: width, clientHeight: height} = container;
+    const sized = specIn
+      ? withSafeLabels(specIn(width, height))
+      : {...spec, title: undefined, width, height, autosize: {type: 'fit', contains: 'padding'}};
+    const fitted = compile({...sized, background: 'transparent'});
     const view = new View(parse(fitted.spec), {renderer: 'svg', container});
     view.runAsync();
     return () => view.finalize();

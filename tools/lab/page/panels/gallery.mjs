@@ -7,6 +7,7 @@ import {getGallery} from '../api.mjs';
 import {applyEdit} from '../editor/text.mjs';
 import {CoreEntries, FoundEntries, Lessons, search} from '../lesson/contents.mjs';
 import {course} from '../lesson/entry.mjs';
+import {PredictionSwitch} from '../lesson/prediction.mjs';
 import {openFile} from '../state.mjs';
 import {solvedIds} from './challenge.mjs';
 import {Sketch} from './sketch.mjs';
@@ -102,7 +103,7 @@ export function Gallery() {
   const words = query.value.toLowerCase().split(/\s+/).filter(Boolean);
   const browsing = words.length === 0;
   const found = /** @type {Entry[]} */ (value ?? []).filter((each) => matches(each, words));
-  const inCourse = search(words);
+  const inCourse = search(query.value);
   const section = (/** @type {string[]} */ [group, title, about]) => {
     const entries = found.filter((each) => each.group === group);
     if (entries.length === 0) return null;
@@ -123,7 +124,7 @@ export function Gallery() {
         <h1>faultline <span>lab</span></h1>
         <p>Build a system, break it, and see why it fails.</p>
       </div>
-      ${browsing && html`<nav aria-label="Sections">${groups.map(jump)}</nav>`}
+      ${browsing && html`<nav aria-label="Sections">${groups.map(jump)}<${PredictionSwitch} /></nav>`}
       <input type="search" aria-label="Search scenarios" placeholder="Search: PACELC, quorum, kafka…"
         value=${query.value}
         onInput=${(/** @type {any} */ event) => (query.value = event.target.value)} />
@@ -147,7 +148,7 @@ export function Gallery() {
     </section>`}
     ${groups.map(section)}
     ${error && html`<p class="task-error" role="alert">${error.message}</p>`}
-    ${value && found.length + inCourse.sections.length + inCourse.terms.length === 0 &&
+    ${value && found.length + inCourse.found.length + inCourse.terms.length === 0 && !inCourse.refusal &&
     html`<p class="task-empty">No scenario matches “${query}”.</p>`}
   </main>`;
 }

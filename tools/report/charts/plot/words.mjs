@@ -148,7 +148,7 @@ export function titleOf({kind, parts, parameter}) {
     cdf: `distribution of ${metrics} ${when}`,
     since_write: `the chance of a fresh read after a write ${when}`,
     throughput: `${metrics} against throughput ${when}`,
-    setting: `${metrics} by ${parameterName(parameter).replace(/^(shards|regions|keys|(\w+ )?nodes)$/, parts[0].rows?.[0]?.x >= 0 ? 'the number of $&' : '$&')}`,
+    setting: `${metrics} by ${parameterName(parameter).replace(/^(shards|regions|keys|consumers|(\w+ )?nodes)(?=$| of )/, parts[0].rows?.[0]?.x >= 0 ? 'the number of $&' : '$&')}`,
     scenario: `${metrics} ${when}`,
   };
   const title = (titles[kind] ?? `${metrics} by ${kind}`).trim();

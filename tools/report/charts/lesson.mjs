@@ -1,18 +1,12 @@
-// The Vega-Lite specification of a plot: some metrics of a generated table, over its cases.
-import {lineLayers} from '../report/charts/lines.mjs';
-import {config, palette, schema, wrapped} from '../report/theme.mjs';
-import {InputError} from './errors.mjs';
-import {valueOf} from './table.mjs';
+// The chart of a lesson: some metrics of its table, over its cases.
+import {config, palette, schema, wrapped} from '../theme.mjs';
+import {lineLayers} from './lines.mjs';
 
 /**
- * @typedef {import('./page.mjs').Plot} Plot
- * @typedef {import('./metrics.mjs').Value & {label: string, series: string}} Point
+ * @typedef {{label: string, series: string, text: string, number: number | null, unit: string}} Point
+ * @typedef {{mark: string, log: boolean, title: string, corner: string, panels: Point[][]}} Chart
+ * @typedef {{width: number, height?: number}} Room  Without a height, the cases decide it.
  */
-
-const totalWidth = 640;
-
-/** @type {(markdown: string) => string} */
-const plain = (markdown) => markdown.replace(/\[(.*?)\]\(.*?\)/g, '$1').replace(/`|\*\*|\\/g, '');
 
 /** @type {(points: Point[], field: 'label' | 'series') => string[]} */
 const distinct = (points, field) => [...new Set(points.map((point) => point[field]))];
@@ -26,19 +20,20 @@ const wrapping = (labels, width) =>
 
 /**
  * Horizontal bars with their values. A logarithmic scale has no zero to start from, so it has dots.
- * @param {Plot} plot
+ * @param {Chart} plot
  * @param {Point[]} points
- * @param {boolean} first  whether the panel is the one with the labels
+ * @param {Room} size
  */
-function barPanel(plot, points, first) {
-  const [labels, names] = [distinct(points, 'label'), distinct(points, 'series')];
+function barPanel(plot, points, size) {
+  const first = points === plot.panels[0];
+  const [labels, names] = [distinct(plot.panels.flat(), 'label'), distinct(points, 'series')];
   const numbers = numbersOf(points).filter((number) => !plot.log || number > 0);
-  const low = plot.log ? Math.min(...numbers) / 2 : Math.min(0, ...numbers);
+  const low = plot.log ? Math.min(...numbers, 1e9) / 2 : Math.min(0, ...numbers);
   const high = Math.max(...numbers) > low ? Math.max(...numbers) : low + 1;
-  const width = (totalWidth - 160) / plot.panels.length;
+  const width = (size.width - 160) / plot.panels.length;
   const room = 8 + 7 * Math.max(...points.map(({text}) => text.length));
   const lines = Math.max(...labels.map((label) => wrapped(label, 30).length));
-  const barsPerCase = Math.max(...plot.panels.map((panel) => panel.length));
+  const barsPerCase = Math.max(...plot.panels.map((panel) => distinct(panel, 'series').length));
   const scale = {
     type: plot.log ? 'log' : 'linear',
     domain: [low, high],
@@ -54,7 +49,7 @@ function barPanel(plot, points, first) {
   const labelOffset = {expr: `-6.5 * (length(${wrapping(labels, 30)}) - 1)`};
   return {
     width,
-    height: labels.length * Math.max(14 * lines + 12, 20 * barsPerCase + 8),
+    height: Math.min(size.height ?? Infinity, labels.length * (size.height ? 2 : 1) * Math.max(14 * lines + 12, 20 * barsPerCase + 8)),
     data: {values: points.map((point) => ({...point, number: Math.max(low, point.number ?? low)}))},
     encoding: {
       y: {
@@ -78,10 +73,11 @@ function barPanel(plot, points, first) {
 
 /**
  * The x axis is numeric if the labels differ only in one number, as "200/s" and "1,000/s" do.
- * @param {Plot} plot
+ * @param {Chart} plot
  * @param {Point[]} points
+ * @param {Room} size
  */
-function linePanel(plot, points) {
+function linePanel(plot, points, size) {
   const labels = distinct(points, 'label');
   const number = /\d[\d,]*(\.\d+)?/;
   const positions = labels.map((label) => Number(number.exec(label)?.[0].replaceAll(',', '')));
@@ -98,14 +94,14 @@ function linePanel(plot, points) {
   }));
   const unit = points[0].unit && ` ${points[0].unit}`;
   return {
-    width: totalWidth / plot.panels.length - 40,
-    height: 200,
+    width: size.width / plot.panels.length - 40,
+    height: size.height ?? 200,
     layer: lineLayers(values.sort((a, b) => a.x - b.x), {
       names: distinct(points, 'series'),
       x: {
         field: 'x',
         type: 'quantitative',
-        title: plain(plot.table.cases[0]) || null,
+        title: plot.corner || null,
         scale: {type: spread ? 'log' : 'linear', domain: [left, right], nice: false, padding: 14},
         axis: {
           values: xs,
@@ -127,41 +123,21 @@ function linePanel(plot, points) {
   };
 }
 
-/**
- * @param {Plot} plot
- * @param {import('./simulate.mjs').Outcomes} outcomes
- * @returns {object}
- */
-export function plotSpec(plot, outcomes) {
-  const {cells, cases, metrics} = plot.table;
-  const panels = plot.panels.map((wanted, index) => {
-    const points = cells
-      .filter((cell) => wanted.includes(cell.metric))
-      .map((cell) => ({
-        ...valueOf(cell, outcomes),
-        label: plain(cases[cell.case]),
-        series: plain(metrics[cell.metric]),
-      }));
-    if (!numbersOf(points).some((number) => !plot.log || number > 0)) {
-      throw new InputError(`metric ${wanted.join('+')} has no numbers to plot`);
-    }
-    if (new Set(points.map(({label, series}) => `${label}|${series}`)).size < points.length) {
-      throw new InputError('the rows and the columns of a plotted table need distinct labels');
-    }
-    if (new Set(points.map(({unit}) => unit)).size > 1) {
-      throw new InputError(`metrics ${wanted.join('+')} share a panel, so give them one unit`);
-    }
-    const heading = [wanted.length === 1 && points[0].series, plot.log && '(log scale)'];
-    const text = wrapped(heading.filter(Boolean).join(' '), 72 / plot.panels.length);
+/** @type {(plot: Chart, size?: Room) => object} */
+export function lessonSpec(plot, size = {width: 640}) {
+  const panels = plot.panels.map((points) => {
+    const names = distinct(points, 'series');
+    const heading = [names.length === 1 && names[0], plot.log && '(log scale)'];
+    const text = wrapped(heading.filter(Boolean).join(' '), (size.width * 72) / 640 / plot.panels.length);
     return {
       title: {text, fontSize: 12, fontWeight: 400, offset: 6, frame: 'group'},
-      ...(plot.mark === 'bar' ? barPanel(plot, points, index === 0) : linePanel(plot, points)),
+      ...(plot.mark === 'bar' ? barPanel : linePanel)(plot, points, size),
     };
   });
   return {
     $schema: schema,
     config,
-    title: {text: wrapped(plot.title, 76)},
+    ...(plot.title && {title: {text: wrapped(plot.title, (size.width * 76) / 640)}}),
     hconcat: panels,
     resolve: {scale: {color: 'independent', shape: 'independent'}},
   };
