@@ -55,8 +55,12 @@ function panelsOf(experiment) {
   return measured.filter((metric) => contrast(metric) === best).slice(0, maxPanels).map((metric) => [metric]);
 }
 
-/** @type {(experiment: Experiment, title: string) => Chart} A plot's own title wins. */
-export function chartOf(experiment, title) {
+/**
+ * Without a plot, the lesson's question and answer are the title.
+ * @type {(experiment: Experiment, lesson?: {question: string, answer: string}) => Chart}
+ */
+export function chartOf(experiment, lesson) {
+  const title = lesson ? `${lesson.question} ${lesson.answer}`.trim() : '';
   const {corner, metrics, plot} = experiment;
   const panels = (plot?.panels ?? panelsOf(experiment)).map((panel) =>
     panel.flatMap((metric) =>
@@ -88,7 +92,7 @@ export function rowsOf({corner, metrics, cases, byColumn}) {
  *   result: string} | null}
  */
 export function predictionOf(experiment) {
-  const points = chartOf(experiment, '').panels.flat();
+  const points = chartOf(experiment).panels.flat();
   for (const metric of new Set(points.map(({series}) => series))) {
     const all = points.filter(({series}) => series === metric);
     /** Values within 3 % are a tie, except shares such as 99.9 %. @param {typeof all[0]} point */

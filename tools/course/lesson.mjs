@@ -138,7 +138,7 @@ export async function pageOf(request) {
   const legend = differs ? "Values are the lesson's -> this run's." : '';
   const prose = (/** @type {number} */ from, /** @type {number} */ to) => (isAsStored ? writtenBlocks(lines.slice(from, to)) : []);
   const tables = experiments.flatMap((experiment, i) => {
-    const chart = chartOf(experiment, section.answer);
+    const chart = chartOf(experiment, section);
     if (!isAsStored) chart.title = `${question} ${change}`.trim();
     const from = section.experiments[i - 1]?.to ?? section.from;
     return [...prose(from, section.experiments[i].from), {rows: rowsOf(experiment), chart}];

@@ -37,7 +37,7 @@ async function reportChart(name, runs, files) {
 
 /** @type {(plot: import('./page.mjs').Plot, outcomes: Outcomes) => import('./experiment.mjs').Chart} */
 function checkedChart({table, ...plot}, outcomes) {
-  const chart = chartOf({...experimentOf(table, (cell) => valueOf(cell, outcomes)), plot}, '');
+  const chart = chartOf({...experimentOf(table, (cell) => valueOf(cell, outcomes)), plot});
   chart.panels.forEach((points, i) => {
     const wanted = plot.panels[i].join('+');
     if (!points.some(({number}) => number !== null && (!plot.log || number > 0))) {

@@ -193,7 +193,7 @@ function readSection(course, folder, text, from) {
   const title = plain(lines[0].replace(/^#+/, ''));
   const [view, service] = lab.view?.split(' of ') ?? [];
   const plotTitle = experiments.find(({plot}) => plot)?.plot?.title;
-  const [claim] = (paragraphs[0] ?? '').replace(/ \(.*?\)/g, '').split(/(?<=.{20}\.) (?=[A-Z])/);
+  const [claim] = (paragraphs[0] ?? '').replace(/(?<![-+*/=x]) \(.*?\)/g, '').split(/(?<=.{20}\.) (?=[A-Z])/);
   const changes = readChanges(tries, [...opened, ...asWritten, ...named, ...tabled], course);
   const buttons = readButtons(text, changes.length);
   return {

@@ -30,8 +30,9 @@ import {pictured} from './tools/report/picture.mjs';
 const {start, lessons, problems} = readCourse();
 if (problems.length > 0) throw problems.join('; ');
 const all = {};
-for (const {id, runs, answer, experiments: [first]} of lessons.flatMap(({sections}) => sections)) {
-  const spec = first && !first.plot && lessonSpec(chartOf(first, answer));
+for (const section of lessons.flatMap(({sections}) => sections)) {
+  const {id, runs, experiments: [first]} = section;
+  const spec = first && !first.plot && lessonSpec(chartOf(first, section));
   all[id] = {runs: start.some(({ids}) => ids.includes(id)) ? runs : [],
     chart: spec ? await pictured({name: id, spec}) : ''};
 }

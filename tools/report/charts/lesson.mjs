@@ -45,6 +45,13 @@ function barPanel(plot, points, size) {
   };
   const mark = plot.log ? {type: 'circle', size: 110, opacity: 1} : {type: 'bar'};
   const labelled = {labelExpr: wrapping(labels, 30), labelLimit: 260, labelFontSize: 12};
+  const corner = first && plot.corner ? wrapped(plot.corner, 22) : null;
+  // The table's corner stands above the labels.
+  const heading = {
+    title: corner,
+    ...(corner && {titleAngle: 0, titleAlign: 'right', titleBaseline: 'bottom', titleX: -8}),
+    ...(corner && {titleY: 8 - 14 * corner.length, titleFontWeight: 400, titleFontStyle: 'italic'}),
+  };
   // Vega hangs further lines of a label below the first.
   const labelOffset = {expr: `-6.5 * (length(${wrapping(labels, 30)}) - 1)`};
   return {
@@ -56,7 +63,7 @@ function barPanel(plot, points, size) {
         field: 'label',
         type: 'nominal',
         scale: {domain: labels, paddingInner: 0.3, paddingOuter: 0.15, type: 'band'},
-        axis: {title: null, ticks: false, labelPadding: 8, labels: first, ...labelled, labelOffset},
+        axis: {...heading, ticks: false, labelPadding: 8, labels: first, ...labelled, labelOffset},
       },
       ...(color && {yOffset: {field: 'series', scale: {domain: names}}}),
       x: {field: 'number', type: 'quantitative', scale, axis: null, stack: null},

@@ -24,7 +24,7 @@ export function Figure({section}) {
   const chosen = useSignal(0);
   const {experiments, answer} = section;
   const isChanged = isEdited.value && chosen.value === 0;
-  const chart = chartOf(isChanged ? editedExperiment(section) : experiments[chosen.value], '');
+  const chart = chartOf(isChanged ? editedExperiment(section) : experiments[chosen.value]);
   if (chart.title === answer) chart.title = '';
   const specIn = (/** @type {number} */ width, /** @type {number} */ height) =>
     lessonSpec(chart, {width: width - 50, height: Math.max(120, height - (chart.title ? 130 : 90))});

@@ -60,7 +60,7 @@ export function Prediction({section, open}) {
     <p class="dim">${section.title}</p>
     <h2>${section.question || section.title}</h2>
     <p>Predict first. <b>${question}</b></p>
-    <div class="choices">${choices.map(
+    <div class="choices"><i class="dim">${section.corner}</i>${choices.map(
       (choice) => html`<button class=${toneOf(choice)} disabled=${guess.value !== ''}
         onClick=${() => choose(choice)}>${choice}</button>`,
     )}</div>
