@@ -48,12 +48,12 @@ struct Aborts {
 
   Finding text() const {
     if (!because.empty()) {
-      return {
-          .harm = fmt::format("{}{} aborted ({} of all requests).", wording::counted(aborted, "transaction"),
-                              joined_by("of", workload), wording::percent(aborted / operations)),
-          .tone = Tone::bad,
-          .chart = "availability",
-          .cause = wording::sentence(because)};
+      return {.harm = fmt::format(
+                  "{}{} aborted ({} of all requests).", wording::counted(aborted, "transaction"),
+                  joined_by("of", workload), wording::percent(aborted / operations)),
+              .tone = Tone::bad,
+              .chart = "availability",
+              .cause = wording::sentence(because)};
     }
     const std::string where =
         !verdict.kind ? ""

@@ -328,6 +328,12 @@ class EpisodeWording {
   /// Without a limit, the last change is what the episode ended with, or has lasted since.
   std::string aftermath() const {
     if (episode_.metastable) return "; it outlasted its trigger, since " + amplifier();
+    // A caller that keeps doing something about the cause may be what turns it into harm.
+    for (const Event& each : events_) {
+      if (each.times > 5 && has_setting(each) && !reasons_.empty() && !episode_.causes.empty() &&
+          episode_.causes[0].setting.empty() && episode_.causes[0].service != each.service)
+        return "; " + with_setting(each);
+    }
     if (!reasons_.empty() || episode_.stale) return "";
     if (const Event* event = reaction()) return "; " + event_text(*event);
     if (events_.empty() || episode_.limit) return "";
@@ -357,11 +363,6 @@ class EpisodeWording {
           wording::rounded(hot->consumer_rate, 2));
     }
     std::string text = wording::sentence(limit_clause(limit)) + limit_details(limit);
-        if (limit.resource == "locks" && !run_.isolation("level").empty() &&
-        run_.services[limit.of].all().numbers("deadlocks") > 0)
-      text = wording::sentence(limit_clause(limit)) +
-             " Deadlocked transactions kept their locks until each deadlock was detected "
-             "(deadlock_timeout), and the queue behind them caused more deadlocks.";
     if (limit.cold_factor > 1)
       text += fmt::format(" New nodes were cold, and needed up to {:g} times the CPU (cold_for).",
                           limit.cold_factor);

@@ -67,7 +67,9 @@ struct LostWrites {
     return {
         .harm = fmt::format("The service {} lost {}{}{}{}.", service,
                             wording::counted(lost, "acknowledged write"), joined_by("of", workload),
-                            cause.cause == LossKind::purged_tombstone ? "" : kinds_of_loss_text(rolled_back, discarded),
+                            cause.cause == LossKind::purged_tombstone
+                                ? ""
+                                : kinds_of_loss_text(rolled_back, discarded),
                             rest.empty() ? "" : " (" + wording::listed(rest) + ")"),
         .tone = Tone::bad,
         .chart = "consistency",

@@ -306,10 +306,12 @@ Measured MetricRef::value_in(const Summary& run) const {
   if (path == "outage.longest") return run.longest_outage(run.workloads[of]).length;
   if (path != "aborts") return requests_in(run).numbers(path);
   const auto aborted = std::ranges::find(run.diagnosis.conflicts, of, &Conflicts::of);
-    if (aborted == run.diagnosis.conflicts.end()) return 0;
+  if (aborted == run.diagnosis.conflicts.end()) return 0;
   // The diagnosis covers the first trial only, and the store's count covers all.
-  const bool is_counted = !run.isolation("level").empty() && !(requests_in(run).numbers("attempts") > 1);
-  return is_counted ? run.services[aborted->verdict.of].all().numbers("aborts") : Measured(aborted->affected.value);
+  const bool is_counted =
+      !run.isolation("level").empty() && !(requests_in(run).numbers("attempts") > 1);
+  return is_counted ? run.services[aborted->verdict.of].all().numbers("aborts")
+                    : Measured(aborted->affected.value);
 }
 
 std::string abort_cause(const Summary& run, const std::string& service) {

@@ -107,7 +107,7 @@ class Serving(Case):
         self.assertEqual(rotation["to"], "web")
         self.assertEqual(rotation["refused"],
                          run.result["services"]["lb"]["phases"]["all"]["withheld"])
-        self.assert_named(run, "out of rotation")
+        self.assert_named(run, "no node of web was running")
 
     def test_ejection(self):
         run = Run({"lb": {"model": "load_balancer", "nodes": 1, "upstream": "web", "on": "dc/3",

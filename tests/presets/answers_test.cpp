@@ -46,7 +46,7 @@ TEST_CASE("kubernetes-hpa: saturated pods grow by steps") { check_answer("kubern
 TEST_CASE("mariadb: one apply thread falls behind") { check_answer("mariadb"); }
 TEST_CASE("mongodb: secondaries lag behind majority writes") { check_answer("mongodb"); }
 TEST_CASE("mysql: outage and lost writes of a failover") { check_answer("mysql"); }
-TEST_CASE("nginx: a dead host gets requests for 60 s") { check_answer("nginx"); }
+TEST_CASE("nginx: a dead host keeps its share") { check_answer("nginx"); }
 TEST_CASE("postgres: outage and lost writes of a failover") { check_answer("postgres"); }
 TEST_CASE("prometheus: a restart replays the head") { check_answer("prometheus"); }
 TEST_CASE("rabbitmq: a failover loses no confirmed message") { check_answer("rabbitmq"); }

@@ -58,7 +58,8 @@ class RegionalBalancers(ProgramCase):
 
     def test_an_explicit_preference_fails_over(self):
         for preset in ("alb", "nlb"):
-            scenario = two_regions(preset=preset, on="us-east-1", prefer="region")
+            scenario = two_regions(preset=preset, on="us-east-1", prefer="region",
+                                   check_every="100ms", check_timeout="100ms")
             scenario["faults"] = [{"at": "0s", "crash": ["api/0", "api/2"]}]
             self.assertGreater(users(result_of(scenario))["availability"], 0.9)
 

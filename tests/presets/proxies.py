@@ -37,8 +37,12 @@ RECORDED = [
 class Run:
     def __init__(self, *words):
         with tempfile.TemporaryDirectory() as out:
-            done = subprocess.run([PROGRAM, "run", *words, "--no-report", "--no-reruns", "--out", out],
-                                  capture_output=True, text=True, check=True)
+            done = subprocess.run(
+                [PROGRAM, "run", *words, "--no-report", "--no-reruns", "--out", out],
+                capture_output=True,
+                text=True,
+                check=True,
+            )
             self.screen = " ".join(done.stdout.split())
             self.result = json.loads(Path(out, "result.json").read_text())
             self.series = list(csv.DictReader(Path(out, "timeseries.csv").read_text().splitlines()))
@@ -82,7 +86,9 @@ class Proxies(unittest.TestCase):
     def test_an_error_is_passed_on(self):
         for proxy in (NGINX, HAPROXY, "alb"):
             with self.subTest(proxy):
-                self.assertAlmostEqual(behind(proxy, "--set", ERRORS).served(10, 30), 0.8, delta=0.03)
+                self.assertAlmostEqual(
+                    behind(proxy, "--set", ERRORS).served(10, 30), 0.8, delta=0.03
+                )
 
     def test_a_frozen_server_fills_the_connections_only_if_nginx_keeps_waiting(self):
         for setting, served in (("off", 2 / 3), ("on", 0)):
@@ -94,7 +100,9 @@ class Proxies(unittest.TestCase):
         run = behind(HAPROXY, "--pause", "app/0@10s+20s")
         self.assertAlmostEqual(run.served(23, 29), 2 / 3, delta=0.02)
         self.assertIn("httpchk", run.screen)
-        self.assertEqual(behind(HAPROXY + ",httpchk=true", "--pause", "app/0@10s+20s").served(23, 29), 1)
+        self.assertEqual(
+            behind(HAPROXY + ",httpchk=true", "--pause", "app/0@10s+20s").served(23, 29), 1
+        )
 
     def test_three_refused_checks_take_at_most_six_seconds(self):
         run = behind(HAPROXY, "--crash", "app/0@10s+20s")
@@ -102,18 +110,44 @@ class Proxies(unittest.TestCase):
         self.assertEqual(run.served(16, 30), 1)
         self.assertIn("redispatch", run.screen)
 
+    def test_requests_that_wait_to_retry_make_a_dead_server_look_busy(self):
+        # HAProxy 2.6 served these shares without checks, with one of three servers dead.
+        for rule, share in ("roundrobin", 0.667), ("random", 0.832), ("leastconn", 0.99):
+            run = Run(f"haproxy:check_every=1000s,balance={rule}+app:work=20ms", "--load", "100/s",
+                      "--crash", "app/0@1s+20s", "--duration", "21s")
+            self.assertAlmostEqual(run.served(1, 21), share, delta=0.06, msg=rule)
+
     def test_an_alb_tries_no_other_target(self):
-        self.assertAlmostEqual(behind("alb", "--crash", "app/0@10s+20s").served(10, 30), 2 / 3, delta=0.02)
+        self.assertAlmostEqual(
+            behind("alb", "--crash", "app/0@10s+20s").served(10, 30), 2 / 3, delta=0.02
+        )
 
 
 class OtherParts(unittest.TestCase):
     def test_pgbouncer_waits_fifteen_seconds_after_a_failed_connect(self):
-        run = Run("pgbouncer+postgres:nodes=1", "--load", "100/s", "--crash", "db@5s+2s", "--duration", "25s")
+        run = Run(
+            "pgbouncer+postgres:nodes=1",
+            "--load",
+            "100/s",
+            "--crash",
+            "db@5s+2s",
+            "--duration",
+            "25s",
+        )
         self.assertEqual((run.served(8, 20), run.served(21, 25)), (0, 1))
 
     def test_pgbouncer_does_not_wait_after_a_timeout_beside_a_dead_standby(self):
-        run = Run("pgbouncer+postgres", "--load", "100/s", "--crash", "db/2@2s+20s", "--pause", "db/0@5s+1500ms",
-                  "--duration", "20s")
+        run = Run(
+            "pgbouncer+postgres",
+            "--load",
+            "100/s",
+            "--crash",
+            "db/2@2s+20s",
+            "--pause",
+            "db/0@5s+1500ms",
+            "--duration",
+            "20s",
+        )
         self.assertEqual(run.served(9, 20), 1)
 
     def test_cloudfront_keeps_old_copies_and_outlives_its_origin(self):

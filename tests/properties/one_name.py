@@ -42,8 +42,8 @@ PARTS = {
               " max_deliveries=3 fifo=true"),
     "worker": ("app+queue+worker{}", "worker", "work=9ms concurrency=2 ack=early idempotent=true"
                " poison_fraction=0.01"),
-    "postgres": ("app+postgres{}", "db", "work=1ms read_from=followers acks=1 isolation=serializable shards=2"
-                 " max_connections=50"),
+    "postgres": ("app+postgres{}", "db", "work=1ms read_from=followers acks=1 shards=2"
+                 " max_connections=50 isolation=serializable"),
     "notifier": ("notifier{}", "", "transport=polling poll_interval=3s connections=5000"
                  " heartbeat=9s"),
 }

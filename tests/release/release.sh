@@ -233,6 +233,10 @@ check_questions() {
       "$with_tails; const db = j.services.db; ${corrected_question[$file]:-}"
     case $1/$file in
       717e6c6c/11.json | bc7e1781/11.json) edit "$1/questions/$file" "$lost_region" ;;
+      # In a chain, Redis as a cache now has one thread, and Celery has classic queues.
+      88df4c64/25.json) edit "$1/questions/$file" 'j.services.redis.threads = 1' ;;
+      88df4c64/30.json) edit "$1/questions/$file" \
+        'Object.assign(j.services.rabbitmq, {replicas: 1, confirms: false, max_deliveries: 0})' ;;
       # MariaDB now has a preset of its own.
       bc7e1781/22.json) edit "$1/questions/$file" 'j.name = j.services.db.preset = "mariadb"' ;;
     esac

@@ -20,9 +20,16 @@ export function writeCards(course, entries, path) {
   if (earlier && !earlier.startsWith(header)) {
     throw new BadInput(`${path}: is in the way: faultline did not write it (move it away)`);
   }
-  const sections = firstOfEach(entries, 'folder').flatMap(({folder}) => readSections(course, `${folder}/README.md`));
+  const sections = firstOfEach(entries, 'folder').flatMap(({folder}) =>
+    readSections(course, `${folder}/README.md`),
+  );
   const cards = firstOfEach(entries, 'id').flatMap(({id, folder, topic, name}) => {
-    const {title = '', question = '', answer = '', experiments = []} = sections.find((each) => each.id === id) ?? {};
+    const {
+      title = '',
+      question = '',
+      answer = '',
+      experiments = [],
+    } = sections.find((each) => each.id === id) ?? {};
     if (experiments.length === 0) return [];
     // Anki tells notes apart by their first field.
     const front = `<small>${escape(`${topic}: ${title}`)}</small><br>${escape(question || `${title}: what happens, and why?`)}`;

@@ -17,7 +17,8 @@ const pointerOf = (/** @type {string} */ assignment) => assignment.split('=')[0]
 
 /** @type {(assignment: string) => [string, string]} Its service or workload, and the rest. */
 function ownerAndKey(assignment) {
-  const [, owner = '', key] = /^(?:\/(?:services|workloads)\/([^/]+))?\/?(.*)/.exec(pointerOf(assignment)) ?? [];
+  const [, owner = '', key] =
+    /^(?:\/(?:services|workloads)\/([^/]+))?\/?(.*)/.exec(pointerOf(assignment)) ?? [];
   return [owner, key];
 }
 
@@ -38,11 +39,14 @@ function distanceBetween({services, workloads}, from, to) {
   /** @type {(caller: string, callee: string) => boolean} */
   const calls = (caller, callee) =>
     JSON.stringify({...parts[caller], on: 0, from: 0, model: 0, preset: 0})
-      .split(`"${callee}"`).slice(1).some((rest) => !rest.startsWith(':'));
+      .split(`"${callee}"`)
+      .slice(1)
+      .some((rest) => !rest.startsWith(':'));
   const distances = new Map([[from, 0]]);
   for (const [near, distance] of distances) {
     for (const far of Object.keys(parts)) {
-      if (!distances.has(far) && (calls(near, far) || calls(far, near))) distances.set(far, distance + 1);
+      if (!distances.has(far) && (calls(near, far) || calls(far, near)))
+        distances.set(far, distance + 1);
     }
   }
   return distances.get(to) ?? Infinity;
@@ -53,11 +57,16 @@ function contactOf({run, template = ''}, edit) {
   if (!run) return null;
   const scenario = readScenario(run[0]);
   const set = edit(run[0]);
-  const distances = set.map((each) => distanceBetween(scenario, subjectOf({template}), ownerAndKey(each)[0]));
+  const distances = set.map((each) =>
+    distanceBetween(scenario, subjectOf({template}), ownerAndKey(each)[0]),
+  );
   const distance = Math.min(...distances);
   const nearest = set.filter((_, i) => distances[i] === distance);
   const valueOf = (/** @type {string} */ each) =>
-    pointerOf(each).split('/').slice(1).reduce((parent, key) => parent?.[key], scenario);
+    pointerOf(each)
+      .split('/')
+      .slice(1)
+      .reduce((parent, key) => parent?.[key], scenario);
   /** @type {(a: string, b: string) => boolean} */
   const isWithin = (a, b) => `${pointerOf(a)}/`.startsWith(`${pointerOf(b)}/`);
   return {
@@ -80,18 +89,23 @@ function labelWith(label, set) {
   return `${label}, but ${[...new Set(named)].join(' ')}`;
 }
 
-/** A label such as "R=2, W=1" states a number that the edit replaces. @type {(label: string, contact: Contact | null) => boolean} */
+/**
+ * Whether a label such as "R=2, W=1" states a number that the edit replaces.
+ * @type {(label: string, contact: Contact | null) => boolean}
+ */
 const isStatedBy = (label, contact) =>
   [...(contact?.values.matchAll(/(?<=,"?)[\d.]+/g) ?? [])].some(([number]) =>
     label.match(/(?<![\w.])\d+(?:[,.]\d+)*/g)?.some((each) => each.replaceAll(',', '') === number),
   );
 
-/** @type {(experiment: Experiment, edit: Edit) => Experiment} Its cells have yet to be simulated. */
+/** @type {(experiment: Experiment, edit: Edit) => Experiment} It simulates nothing. */
 export function edited(experiment, edit) {
   const {metrics, cases} = experiment;
   const rows = cases.map((each) => {
     const contacts = each.cells.map((cell) => contactOf(cell, edit));
-    const measuring = contacts.filter((_, m) => subjectOf({template: each.cells[m].template ?? ''}));
+    const measuring = contacts.filter((_, m) =>
+      subjectOf({template: each.cells[m].template ?? ''}),
+    );
     const [nearest] = (measuring.length > 0 ? measuring : contacts)
       .flatMap((contact) => contact ?? [])
       .sort((a, b) => a.distance - b.distance);
@@ -103,7 +117,9 @@ export function edited(experiment, edit) {
   const bases = rows
     .filter(({nearest}) => nearest?.distance === distance)
     .sort((a, b) => a.overrides - b.overrides)
-    .filter(({nearest}, i, all) => all.findIndex((each) => each.nearest.owners === nearest.owners) === i);
+    .filter(
+      ({nearest}, i, all) => all.findIndex((each) => each.nearest.owners === nearest.owners) === i,
+    );
   const addsCase =
     metrics.some((_, m) => differ(rows.map(({contacts}) => contacts[m]))) ||
     rows.some(({label, nearest}) => isStatedBy(label, nearest));
@@ -111,10 +127,13 @@ export function edited(experiment, edit) {
   // The metrics vary a setting too if several of them measure the same thing.
   const [{cells, contacts}] = bases;
   const kindOf = (/** @type {number} */ m) => cells[m].template?.replace(/ of [^,:}]+/g, '');
-  const alike = (/** @type {number} */ m) => contacts.filter((_, other) => kindOf(other) === kindOf(m))
-    .map((each) => each && (addsCase ? {...each, distance: 0, values: ''} : each));
+  const alike = (/** @type {number} */ m) =>
+    contacts
+      .filter((_, other) => kindOf(other) === kindOf(m))
+      .map((each) => each && (addsCase ? {...each, distance: 0, values: ''} : each));
   const reached = [...metrics.keys()].filter((m) => Number(contacts[m]?.distance) < Infinity);
-  const isVaried = (/** @type {number} */ m) => differ(alike(m)) || isStatedBy(metrics[m], contacts[m]);
+  const isVaried = (/** @type {number} */ m) =>
+    differ(alike(m)) || isStatedBy(metrics[m], contacts[m]);
   const added = reached
     .filter(isVaried)
     .sort((a, b) => Number(contacts[a]?.distance) - Number(contacts[b]?.distance))
@@ -126,7 +145,12 @@ export function edited(experiment, edit) {
   /** @type {(cell: Cell, isNew: boolean) => Cell} */
   const changed = (cell, isNew) => {
     if (!cell.run || edit(cell.run[0]).length === 0) return isNew ? blank : cell;
-    const kept = cell.run.filter((word) => !edit(cell.run?.[0] ?? '').some((each) => word.startsWith(`-${pointerOf(each).replace('/', '-')}=`)));
+    const kept = cell.run.filter(
+      (word) =>
+        !edit(cell.run?.[0] ?? '').some((each) =>
+          word.startsWith(`-${pointerOf(each).replace('/', '-')}=`),
+        ),
+    );
     const run = [...kept, ...edit(cell.run[0]).flatMap((each) => ['--set', each])];
     return {...cell, run, text: isNew ? '' : cell.text};
   };
@@ -142,7 +166,10 @@ export function edited(experiment, edit) {
     cases: addsCase
       ? [
           ...cases.map((each) => ({...each, cells: [...each.cells, ...added.map(() => blank)]})),
-          ...bases.map((each) => ({label: labelWith(each.label, setOf(each.cells)), cells: changedCase(each.cells, true)})),
+          ...bases.map((each) => ({
+            label: labelWith(each.label, setOf(each.cells)),
+            cells: changedCase(each.cells, true),
+          })),
         ]
       : cases.map((each) => ({...each, cells: changedCase(each.cells, false)})),
   };

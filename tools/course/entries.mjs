@@ -121,7 +121,11 @@ export function readEntries(course) {
     for (const topic of topics.split(/[,;] /)) describe(linked(link, topic), '', topic);
   }
   for (const [link, meaning] of rowsOf('../docs/glossary.md'))
-    describe(linked(link, plain(link)), `${plain(link)} ${/(?<=Also: ).*/.exec(meaning) ?? ''}`, plain(meaning));
+    describe(
+      linked(link, plain(link)),
+      `${plain(link)} ${/(?<=Also: ).*/.exec(meaning) ?? ''}`,
+      plain(meaning),
+    );
   for (const [question, answer, link] of rowsOf('interview.md'))
     describe(
       entries.find(({name}) => name === plain(link)),

@@ -23,12 +23,15 @@ const maxPanels = 3;
 
 /** @type {(experiments: Experiment[]) => string[][]} */
 export const runsIn = (experiments) =>
-  experiments.flatMap(({cases}) => cases.flatMap(({cells}) => cells.flatMap(({run}) => (run ? [run] : []))));
+  experiments.flatMap(({cases}) =>
+    cases.flatMap(({cells}) => cells.flatMap(({run}) => (run ? [run] : []))),
+  );
 
 /** @type {(cell: Cell) => {number: number | null, unit: string}} */
 export function quantityOf({text, number}) {
   const [, digits, unit = ''] =
-    /(?<![\w.])(-?\d[\d,]*(?:\.\d+)?)(?: ± [\d.,]+)?(?: (ms|µs|s|%|[kMG]B)(?!\w))?/.exec(text) ?? [];
+    /(?<![\w.])(-?\d[\d,]*(?:\.\d+)?)(?: ± [\d.,]+)?(?: (ms|µs|s|%|[kMG]B)(?!\w))?/.exec(text) ??
+    [];
   const written = digits ? Number(digits.replaceAll(',', '')) : null;
   return {number: number === undefined ? written : number, unit};
 }
@@ -52,7 +55,10 @@ function panelsOf(experiment) {
   const all = experiment.metrics.map((_, i) => i + 1);
   const measured = all.filter((metric) => columnOf(experiment, metric).length > 0);
   const best = Math.max(...measured.map(contrast));
-  return measured.filter((metric) => contrast(metric) === best).slice(0, maxPanels).map((metric) => [metric]);
+  return measured
+    .filter((metric) => contrast(metric) === best)
+    .slice(0, maxPanels)
+    .map((metric) => [metric]);
 }
 
 /**
@@ -80,8 +86,12 @@ export function chartOf(experiment, lesson) {
  * @type {(experiment: Experiment) => string[][]}
  */
 export function rowsOf({corner, metrics, cases, byColumn}) {
-  const textOf = (/** @type {Cell} */ {text, was}) => (was === undefined ? text : `${was} -> ${text}`);
-  const rows = [[corner, ...metrics], ...cases.map(({label, cells}) => [label, ...cells.map(textOf)])];
+  const textOf = (/** @type {Cell} */ {text, was}) =>
+    was === undefined ? text : `${was} -> ${text}`;
+  const rows = [
+    [corner, ...metrics],
+    ...cases.map(({label, cells}) => [label, ...cells.map(textOf)]),
+  ];
   return byColumn ? rows[0].map((_, c) => rows.map((row) => row[c])) : rows;
 }
 
@@ -97,7 +107,11 @@ export function predictionOf(experiment) {
     const all = points.filter(({series}) => series === metric);
     /** Values within 3 % are a tie, except shares such as 99.9 %. @param {typeof all[0]} point */
     const sharing = ({text, number, unit}) =>
-      all.filter((each) => each.text === text || (unit !== '%' && number && Math.abs(Number(each.number) / number - 1) < 0.03));
+      all.filter(
+        (each) =>
+          each.text === text ||
+          (unit !== '%' && number && Math.abs(Number(each.number) / number - 1) < 0.03),
+      );
     if (all.some((point) => sharing(point).length === all.length)) continue;
     const sorted = [...all].sort((a, b) => Number(a.number) - Number(b.number));
     const [least, most] = [sorted[0], sorted[sorted.length - 1]];

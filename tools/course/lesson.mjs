@@ -28,7 +28,11 @@ function assignmentsBetween(before, after, pointer = '') {
   const isObject = (/** @type {any} */ value) => value?.constructor === Object;
   if (isObject(before) && isObject(after) && Object.keys(before).every((key) => key in after)) {
     return Object.keys(after).flatMap((key) =>
-      assignmentsBetween(before[key], after[key], `${pointer}/${key.replaceAll('~', '~0').replaceAll('/', '~1')}`),
+      assignmentsBetween(
+        before[key],
+        after[key],
+        `${pointer}/${key.replaceAll('~', '~0').replaceAll('/', '~1')}`,
+      ),
     );
   }
   if (JSON.stringify(before) === JSON.stringify(after)) return [];
@@ -44,7 +48,13 @@ async function asPointers(program, file, set) {
   const written = (/** @type {string[]} */ own) =>
     inTemporaryFolder(async (folder) => {
       const out = join(folder, basename(file));
-      await execute(program, ['init', file, ...own.flatMap((each) => ['--set', each]), '--out', out]);
+      await execute(program, [
+        'init',
+        file,
+        ...own.flatMap((each) => ['--set', each]),
+        '--out',
+        out,
+      ]);
       return JSON.parse(readFileSync(out, 'utf8'));
     });
   return assignmentsBetween(...(await Promise.all([written([]), written(set)])));
@@ -67,7 +77,9 @@ export async function editOf({program, files, set}, experiments) {
 async function simulated({program, jobs, set}, experiments) {
   const requests = experiments
     .flatMap(({cases}) => cases.flatMap(({cells}) => cells))
-    .flatMap(({run, template = ''}) => (run && !run.includes(slowMark) ? {run, withFolder: needsSeries(template)} : []));
+    .flatMap(({run, template = ''}) =>
+      run && !run.includes(slowMark) ? {run, withFolder: needsSeries(template)} : [],
+    );
   const outcomes = await simulateAll(program, requests, jobs);
   /** @type {(cell: import('./experiment.mjs').Cell) => typeof cell} */
   const filled = (cell) => {
@@ -82,7 +94,12 @@ async function simulated({program, jobs, set}, experiments) {
       if (set.length === 0 || !(error instanceof InputError)) throw error;
     }
     const text = plain(value.text);
-    return {...cell, text, number: value.number, was: stored && stored !== text ? stored : undefined};
+    return {
+      ...cell,
+      text,
+      number: value.number,
+      was: stored && stored !== text ? stored : undefined,
+    };
   };
   return experiments.map((experiment) => ({
     ...experiment,
@@ -92,22 +109,33 @@ async function simulated({program, jobs, set}, experiments) {
 
 /** @type {(lines: string[]) => Block[]} Its paragraphs, and its tables that are not generated. */
 const writtenBlocks = (lines) =>
-  lines.join('\n').split(/((?:^\|.*\n?)+)/m).flatMap((part) => {
-    if (part.startsWith('|')) {
-      const [header, , ...rows] = part.trim().split('\n').map((line) => splitRow(line).map(plain));
-      return [/** @type {Block} */ ({rows: [header, ...rows]})];
-    }
-    return proseOf(part.replace(/\s\(\[test\]\S+?\)\)|;\s\[test\]\S+?\)/g, ''))
-      .filter((text) => !/^(> |Try )/.test(text))
-      .map((text) => ({text: text.replaceAll('`', '')}));
-  });
+  lines
+    .join('\n')
+    .split(/((?:^\|.*\n?)+)/m)
+    .flatMap((part) => {
+      if (part.startsWith('|')) {
+        const [header, , ...rows] = part
+          .trim()
+          .split('\n')
+          .map((line) => splitRow(line).map(plain));
+        return [/** @type {Block} */ ({rows: [header, ...rows]})];
+      }
+      return proseOf(part.replace(/\s\(\[test\]\S+?\)\)|;\s\[test\]\S+?\)/g, ''))
+        .filter((text) => !/^(> |Try )/.test(text))
+        .map((text) => ({text: text.replaceAll('`', '')}));
+    });
 
 /** @type {(lines: string[]) => Block[]} A design's section needs its page's first sections. */
 const introductionOf = (lines) =>
   ['# ', '## Requirements', '## A first design'].flatMap((heading) => {
     const from = lines.findIndex((line) => line.startsWith(heading));
     const to = lines.findIndex((line, i) => i > from && /^[#|]/.test(line));
-    const text = from < 0 ? '' : writtenBlocks(lines.slice(from, to)).map((block) => block.text).join(' ');
+    const text =
+      from < 0
+        ? ''
+        : writtenBlocks(lines.slice(from, to))
+            .map((block) => block.text)
+            .join(' ');
     return text ? {text: from > 0 ? `${plain(lines[from].slice(3))}: ${text}` : text} : [];
   });
 
@@ -118,16 +146,24 @@ const introductionOf = (lines) =>
 export async function pageOf(request) {
   const {files, name, set, needsTable} = request;
   const {path, section, others} = findLesson(files, name, !needsTable);
-  const option = runsIn(section.experiments).flat().find((word) => forbiddenOption.test(word));
+  const option = runsIn(section.experiments)
+    .flat()
+    .find((word) => forbiddenOption.test(word));
   if (option) throw new InputError(`${path}: a table cannot use ${option} (remove it)`);
   const edit = await editOf(request, section.experiments);
   const planned = section.experiments.map((each) => edited(each, edit));
   if (set.length > 0 && planned.every((each, i) => each === section.experiments[i])) {
     // The edit may be wrong, and the program says that best.
-    await execute(request.program, ['validate', files[0], ...set.flatMap((each) => ['--set', each])]);
+    await execute(request.program, [
+      'validate',
+      files[0],
+      ...set.flatMap((each) => ['--set', each]),
+    ]);
   }
   const experiments = await simulated(request, planned);
-  const differs = experiments.some(({cases}) => cases.some(({cells}) => cells.some(({was}) => was)));
+  const differs = experiments.some(({cases}) =>
+    cases.some(({cells}) => cells.some(({was}) => was)),
+  );
   // The prose and the titles of plots explain the stored values only.
   const isAsStored = set.length === 0 && !differs;
 
@@ -136,7 +172,8 @@ export async function pageOf(request) {
   const question = isDesign ? lines[0].slice(2) : section.question || section.title;
   const change = set.length > 0 ? `With ${set.join(' ')}. ` : '';
   const legend = differs ? "Values are the lesson's -> this run's." : '';
-  const prose = (/** @type {number} */ from, /** @type {number} */ to) => (isAsStored ? writtenBlocks(lines.slice(from, to)) : []);
+  const prose = (/** @type {number} */ from, /** @type {number} */ to) =>
+    isAsStored ? writtenBlocks(lines.slice(from, to)) : [];
   const tables = experiments.flatMap((experiment, i) => {
     const chart = chartOf(experiment, section);
     if (!isAsStored) chart.title = `${question} ${change}`.trim();
@@ -150,5 +187,9 @@ export async function pageOf(request) {
     ...prose(section.experiments[experiments.length - 1].to, section.to),
   ];
   const answer = isAsStored ? section.statedAnswer : (change + legend).trim();
-  return {page: {id: section.id, question, answer, blocks, others: name ? [] : others}, experiments: section.experiments, edit};
+  return {
+    page: {id: section.id, question, answer, blocks, others: name ? [] : others},
+    experiments: section.experiments,
+    edit,
+  };
 }

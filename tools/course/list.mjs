@@ -35,7 +35,8 @@ const linesOf = ({label, name}) => [...wrap(label), `  faultline run ${name}`];
  */
 function list({course, words, isHint, cards}) {
   const query = words.join(' ').trim();
-  if (stemsOf(query).length === 0 && !isHint && !cards) return console.log(studyPath(course).join('\n'));
+  if (stemsOf(query).length === 0 && !isHint && !cards)
+    return console.log(studyPath(course).join('\n'));
   const entries = readEntries(course);
   const refusal = refusalOf(readDeclined(course), query);
   if (refusal && isHint) return console.error(`\n${refusal}`);
@@ -43,10 +44,15 @@ function list({course, words, isHint, cards}) {
   const [, number] = /^week ?(\d+)$/i.exec(query) ?? [];
   const weeks = readWeeks(course);
   const week = weeks[Number(number) - 1];
-  if (number && !week && !isHint) throw new BadInput(`${query}: the study path has weeks 1 to ${weeks.length}`);
-  if (cards && query && !week) throw new BadInput(`--cards: takes a week or the whole course (remove "${query}")`);
+  if (number && !week && !isHint)
+    throw new BadInput(`${query}: the study path has weeks 1 to ${weeks.length}`);
+  if (cards && query && !week)
+    throw new BadInput(`--cards: takes a week or the whole course (remove "${query}")`);
   if (cards) return writeCards(course, week ? entriesOfWeek(week, entries) : entries, cards);
-  if (week) return console.log([week.title, '', ...entriesOfWeek(week, entries).flatMap(linesOf)].join('\n'));
+  if (week)
+    return console.log(
+      [week.title, '', ...entriesOfWeek(week, entries).flatMap(linesOf)].join('\n'),
+    );
   const {found, unknown} = search(entries, query);
   const best = firstOfEach(firstOfEach(found, 'name'), 'id').slice(0, isHint ? 3 : maxMatches);
   if (isHint) {
@@ -54,7 +60,8 @@ function list({course, words, isHint, cards}) {
       console.error(['', 'These lessons match:', ...best.flatMap(linesOf)].join('\n'));
     return;
   }
-  if (best.length === 0) throw new BadInput(`${query}: no lesson matches (faultline lessons lists the topics)`);
+  if (best.length === 0)
+    throw new BadInput(`${query}: no lesson matches (faultline lessons lists the topics)`);
   // The name of a page lists all of its sections, and "designs" lists the designs.
   const isQuery = (/** @type {string} */ text) => stemsOf(text).join() === stemsOf(query).join();
   const page = entries.filter(({folder, topic}) => isQuery(folder) || isQuery(topic));
@@ -78,7 +85,8 @@ try {
   list(JSON.parse(process.argv[2]));
 } catch (error) {
   if (error instanceof BadInput) console.error(wrap(error.message).join('\n'));
-  else if (error instanceof Error && 'syscall' in error) console.error(`lessons: ${error.message} (reinstall faultline)`);
+  else if (error instanceof Error && 'syscall' in error)
+    console.error(`lessons: ${error.message} (reinstall faultline)`);
   else throw error;
   process.exitCode = 2;
 }

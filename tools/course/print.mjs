@@ -47,10 +47,15 @@ function layOut(rows, isText = false) {
 
 /** @type {(page: LessonPage, course: string) => string[]} */
 function screenOf({id, question, answer, blocks, others}, course) {
-  const next = id.startsWith(`${course}/`) && nextEntry(course, readEntries(course), id.slice(course.length + 1));
+  const next =
+    id.startsWith(`${course}/`) &&
+    nextEntry(course, readEntries(course), id.slice(course.length + 1));
   return [
     ...[question, answer].flatMap((text) => (text ? wrap(text) : [])),
-    ...blocks.flatMap(({text = '', rows, chart}) => ['', ...(rows ? layOut(rows, !chart) : wrap(text))]),
+    ...blocks.flatMap(({text = '', rows, chart}) => [
+      '',
+      ...(rows ? layOut(rows, !chart) : wrap(text)),
+    ]),
     '',
     ...wrap(`Lesson: ${id.replace(course, 'scenarios').replace('#', '/README.md#')}`),
     ...(others.length > 0 ? wrap(`More: --lesson=${others.join(', --lesson=')}`) : []),
@@ -60,7 +65,9 @@ function screenOf({id, question, answer, blocks, others}, course) {
 
 /** @type {(program: string, words: string[], output?: 'ignore' | 'inherit') => number} Its status. */
 function call(program, words, output = 'ignore') {
-  const {status, signal} = spawnSync(...commandLine(program, words), {stdio: ['ignore', output, 'inherit']});
+  const {status, signal} = spawnSync(...commandLine(program, words), {
+    stdio: ['ignore', output, 'inherit'],
+  });
   return status ?? (signal === 'SIGINT' ? 130 : 3);
 }
 
@@ -90,12 +97,18 @@ async function printLesson(request) {
   const own = runs.filter((run) => isRunOf(run, reported[0]));
   const [, ...options] = own.find((run) => run.length === 1) ?? own[0] ?? [];
   const edits = asOptions(files.length > 1 ? set : edit(reported[0]));
-  const status = call(program, [...plainCommand({...request, files: reported, set: []}), ...options, ...edits]);
+  const status = call(program, [
+    ...plainCommand({...request, files: reported, set: []}),
+    ...options,
+    ...edits,
+  ]);
   if (status > 1) return status;
   const path = join(out, 'findings.json');
   if (!existsSync(join(out, 'report.html'))) return 0;
   const lesson = {...page, id: page.id.replace(course, 'scenarios')};
-  writeAll([{path, text: `${JSON.stringify({...JSON.parse(readFileSync(path, 'utf8')), lesson})}\n`}]);
+  writeAll([
+    {path, text: `${JSON.stringify({...JSON.parse(readFileSync(path, 'utf8')), lesson}, null, 1)}\n`},
+  ]);
   const drawn = call(program, ['report', out]);
   if (drawn === 0) console.log(`report ${join(out, 'report.html')}`);
   return drawn;
@@ -105,13 +118,26 @@ async function printLesson(request) {
 async function drawLesson(request, {size, title, heading}) {
   const {files, out, needsTable} = request;
   if (!needsTable && !hasTable(files[0])) {
-    throw new InputError(`${files[0]} is in no table, so plot needs a metric (such as --y availability)`);
+    throw new InputError(
+      `${files[0]} is in no table, so plot needs a metric (such as --y availability)`,
+    );
   }
   const {page, experiments} = await pageOf(request);
   const charts = page.blocks.flatMap(({chart}) => chart ?? []);
-  const chart = charts[Math.max(0, experiments.findIndex((each) => runsIn([each]).some((run) => isRunOf(run, files[0]))))];
+  const chart =
+    charts[
+      Math.max(
+        0,
+        experiments.findIndex((each) => runsIn([each]).some((run) => isRunOf(run, files[0]))),
+      )
+    ];
   const {lessonFile} = await import('../report/chart_file.mjs');
-  writeAll([{path: out, text: await lessonFile({...chart, title: title || chart.title}, size, out, heading)}]);
+  writeAll([
+    {
+      path: out,
+      text: await lessonFile({...chart, title: title || chart.title}, size, out, heading),
+    },
+  ]);
   if (!title) console.log(wrap(chart.title).join('\n'));
   return 0;
 }
@@ -121,9 +147,19 @@ let interrupted = false;
 process.on('SIGINT', () => (interrupted = true));
 
 const request = JSON.parse(process.argv[2]);
-process.exitCode = await (request.figure ? drawLesson(request, request.figure) : printLesson(request)).catch((error) => {
+process.exitCode = await (
+  request.figure ? drawLesson(request, request.figure) : printLesson(request)
+).catch((error) => {
   if (interrupted) return 130;
   const expected = error instanceof InputError || error instanceof BadInput || error.syscall;
-  console.error(wrap(`lesson: ${expected ? (error.cause ?? error.message) : error.stack}`.replaceAll(request.course, 'scenarios'), screenWidth - 2).join('\n  '));
+  console.error(
+    wrap(
+      `lesson: ${expected ? (error.cause ?? error.message) : error.stack}`.replaceAll(
+        request.course,
+        'scenarios',
+      ),
+      screenWidth - 2,
+    ).join('\n  '),
+  );
   return expected ? 2 : 3;
 });

@@ -40,10 +40,16 @@ const indexes = new WeakMap();
 
 /** The lab searches the same items at each key press. @param {Record<string, any>[]} items */
 function indexOf(items) {
-  const fields = indexes.get(items) ?? Object.entries({headings: 4, summary: 1.5, body: 0.4}).map(([name, weight]) => {
-    const texts = items.map((item) => termsOf(item[name]));
-    return {weight, texts, meanLength: texts.reduce((sum, text) => sum + text.length, 0) / texts.length};
-  });
+  const fields =
+    indexes.get(items) ??
+    Object.entries({headings: 4, summary: 1.5, body: 0.4}).map(([name, weight]) => {
+      const texts = items.map((item) => termsOf(item[name]));
+      return {
+        weight,
+        texts,
+        meanLength: texts.reduce((sum, text) => sum + text.length, 0) / texts.length,
+      };
+    });
   indexes.set(items, fields);
   return fields;
 }
@@ -87,6 +93,8 @@ export function search(items, query) {
 
 /** @type {(declined: string[], query: string) => string} The reply, if it asks for one of them. */
 export function refusalOf(declined, query) {
-  const topic = declined.find((each) => stemsOf(each).every((word) => stemsOf(query).includes(word)));
+  const topic = declined.find((each) =>
+    stemsOf(each).every((word) => stemsOf(query).includes(word)),
+  );
   return topic ? `${topic} is not simulated: faultline models load, latency and faults.` : '';
 }

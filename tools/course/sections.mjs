@@ -1,4 +1,4 @@
-// Reads the sections of a page, each of which is a lesson. docs/internals/lessons.md describes what it reads.
+// Reads the sections of a page. docs/internals/lessons.md describes what it reads.
 import {existsSync, readFileSync} from 'node:fs';
 import {dirname} from 'node:path';
 
@@ -102,7 +102,9 @@ function readExperiments(folder, lines, from) {
   const starts = [...lines.keys()].filter((i) => tableComment.test(lines[i]));
   return starts.map((start, i) => {
     const table = {place: `line ${from + start + 1}`, ...readTable(folder, lines, start)};
-    const [text] = /(?<=^<!-- lessons plot ).*?(?= *-->)/m.exec(lines.slice(start, starts[i + 1]).join('\n')) ?? [];
+    const [text] =
+      /(?<=^<!-- lessons plot ).*?(?= *-->)/m.exec(lines.slice(start, starts[i + 1]).join('\n')) ??
+      [];
     const plot = text ? {...readPlot(text, table), table: undefined} : undefined;
     return {...experimentOf(table), plot, from: from + table.from, to: from + table.to};
   });
@@ -117,12 +119,17 @@ function casesOf(experiment, chosen) {
   const generated = [...metrics.keys()].filter((m) => cases.some(({cells}) => cells[m].run));
   const shown = chosen?.split(',').map((metric) => Number(metric) - 1) ?? generated;
   const missing = shown.find((m) => !generated.includes(m));
-  if (missing !== undefined) throw new InputError(`the table has no generated metric ${missing + 1}`);
+  if (missing !== undefined)
+    throw new InputError(`the table has no generated metric ${missing + 1}`);
   const rows = cases.map(({label, cells}) => ({
     label,
     cells: shown.map((m) => (cells[m].run ? /** @type {Cell} */ (cells[m]) : null)),
   }));
-  return {corner, metrics: shown.map((m) => metrics[m]), cases: rows.filter((row) => row.cells.some(Boolean))};
+  return {
+    corner,
+    metrics: shown.map((m) => metrics[m]),
+    cases: rows.filter((row) => row.cells.some(Boolean)),
+  };
 }
 
 const ownerPattern = /^\/(?:services|workloads)\/([^/=]+)\//;
@@ -193,7 +200,9 @@ function readSection(course, folder, text, from) {
   const title = plain(lines[0].replace(/^#+/, ''));
   const [view, service] = lab.view?.split(' of ') ?? [];
   const plotTitle = experiments.find(({plot}) => plot)?.plot?.title;
-  const [claim] = (paragraphs[0] ?? '').replace(/(?<![-+*/=x]) \(.*?\)/g, '').split(/(?<=.{20}\.) (?=[A-Z])/);
+  const [claim] = (paragraphs[0] ?? '')
+    .replace(/(?<![-+*/=x]) \(.*?\)/g, '')
+    .split(/(?<=.{20}\.) (?=[A-Z])/);
   const changes = readChanges(tries, [...opened, ...asWritten, ...named, ...tabled], course);
   const buttons = readButtons(text, changes.length);
   return {

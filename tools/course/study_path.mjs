@@ -12,13 +12,17 @@ import {anchorOf, plain} from './sections.mjs';
 
 /** @type {(course: string) => Week[]} */
 export function readWeeks(course) {
-  const [, path] = /^## Study path([^]*?)^## /m.exec(readFileSync(join(course, 'README.md'), 'utf8')) ?? [];
-  return path.split(/^\*\*/m).slice(1).map((week) => ({
-    title: week.split('**')[0],
-    topics: [...week.matchAll(/\[(.*?)\]\((\w+)\/README\.md#?([\w-]*)/g)].map(
-      ([, name, folder, anchor]) => ({name: anchor ? plain(name) : folder, folder, anchor}),
-    ),
-  }));
+  const [, path] =
+    /^## Study path([^]*?)^## /m.exec(readFileSync(join(course, 'README.md'), 'utf8')) ?? [];
+  return path
+    .split(/^\*\*/m)
+    .slice(1)
+    .map((week) => ({
+      title: week.split('**')[0],
+      topics: [...week.matchAll(/\[(.*?)\]\((\w+)\/README\.md#?([\w-]*)/g)].map(
+        ([, name, folder, anchor]) => ({name: anchor ? plain(name) : folder, folder, anchor}),
+      ),
+    }));
 }
 
 /**
@@ -29,7 +33,10 @@ export function entriesOfWeek({topics}, entries) {
   const linked = topics.flatMap(({folder, anchor}) => {
     const page = entries.filter((each) => each.folder.split('/')[0] === folder);
     const isPage = !anchor || anchor === anchorOf(page[0]?.topic ?? '');
-    return page.find(({id}) => id === `${folder}#${anchor}`) ?? (isPage ? firstOfEach(page, 'folder') : []);
+    return (
+      page.find(({id}) => id === `${folder}#${anchor}`) ??
+      (isPage ? firstOfEach(page, 'folder') : [])
+    );
   });
   return firstOfEach(linked, 'id');
 }
@@ -40,7 +47,10 @@ export function entriesOfWeek({topics}, entries) {
  * @type {(course: string, entries: Entry[], id: string) => Entry | undefined}
  */
 export function nextEntry(course, entries, id) {
-  const path = firstOfEach(readWeeks(course).flatMap((week) => entriesOfWeek(week, entries)), 'id');
+  const path = firstOfEach(
+    readWeeks(course).flatMap((week) => entriesOfWeek(week, entries)),
+    'id',
+  );
   const all = firstOfEach(entries, 'id');
   const after = (/** @type {Entry[]} */ list) => list[list.findIndex((each) => each.id === id) + 1];
   if (path.some((each) => each.id === id)) return after(path);

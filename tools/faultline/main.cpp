@@ -384,7 +384,8 @@ int parse_and_run(int argc, char** argv) {
       add(running, "lessons", "List the study path, or find the lessons that answer a question");
   lessons->add_option("WORDS", topic, "a term, a question, or a topic of the study path");
   std::string cards;
-  lessons->add_option("--cards", cards, "write the lessons as flashcards that Anki imports")->type_name("FILE");
+  lessons->add_option("--cards", cards, "write the lessons as flashcards that Anki imports")
+      ->type_name("FILE");
   lessons->footer(
       "example: faultline lessons week 1\n"
       "example: faultline lessons thundering herd\n"

@@ -8,7 +8,8 @@ import {pictured} from './picture.mjs';
 import {config} from './theme.mjs';
 
 /** @type {(svg: string) => number[]} Its width and its height. */
-export const sizeOf = (svg) => (/ width="([\d.]+)" height="([\d.]+)"/.exec(svg) ?? []).slice(1).map(Number);
+export const sizeOf = (svg) =>
+  (/ width="([\d.]+)" height="([\d.]+)"/.exec(svg) ?? []).slice(1).map(Number);
 
 /** @param {object} spec @param {number[]} size in pixels @param {string} path */
 export async function contentOf(spec, [width, height], path) {
@@ -34,13 +35,19 @@ export async function contentOf(spec, [width, height], path) {
 export async function lessonFile(chart, size, path, heading) {
   if (extname(path) === '.csv') {
     const quoted = (/** @type {string} */ text) => `"${text.replaceAll('"', '""')}"`;
-    const lines = chart.panels.flat().map(({label, series, number, unit}) =>
-      `,,,,${quoted(unit ? `${series} (${unit})` : series)},,${quoted(label)},${number ?? ''},,\n`);
+    const lines = chart.panels
+      .flat()
+      .map(
+        ({label, series, number, unit}) =>
+          `,,,,${quoted(unit ? `${series} (${unit})` : series)},,${quoted(label)},${number ?? ''},,\n`,
+      );
     return heading + lines.join('');
   }
   const ratio = size[0] / size[1];
   const spec = lessonSpec(chart, {width: 640, height: Math.max(120, 700 / ratio - 170)});
   const [width, height] = sizeOf(await pictured({name: 'plot', spec}));
-  const [x, y] = [height * ratio - width, width / ratio - height].map((gap) => config.padding + Math.max(0, gap) / 2);
+  const [x, y] = [height * ratio - width, width / ratio - height].map(
+    (gap) => config.padding + Math.max(0, gap) / 2,
+  );
   return contentOf({...spec, padding: {left: x, right: x, top: y, bottom: y}}, size, path);
 }

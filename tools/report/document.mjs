@@ -54,4 +54,5 @@ ${scripts(charts, runtime)}
 }
 
 /** @type {(document: string, html: string) => string} Puts `html` at the top of a page. */
-export const withOpening = (document, html) => document.replace('<main>\n', (start) => start + html);
+export const withOpening = (document, html) =>
+  document.replace('<main>\n', (start) => start + html);

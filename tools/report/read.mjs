@@ -45,7 +45,12 @@ export function readFindings(directory) {
     settings,
     (each) => typeof each?.setting === 'string' && Array.isArray(each.values),
   );
-  check('lesson/blocks', decided.lesson ? decided.lesson.blocks : [], (each) => each?.text ?? each?.rows?.[0], 'paragraphs and tables');
+  check(
+    'lesson/blocks',
+    decided.lesson ? decided.lesson.blocks : [],
+    (each) => each?.text ?? each?.rows?.[0],
+    'paragraphs and tables',
+  );
   check('names', decided.names ?? [], (each) => typeof each === 'string');
   check('table', decided.table ?? [], (row) => Array.isArray(row?.cells) && !row.cells.includes(null), 'rows');
   return {...decided, findings, settings};

@@ -170,8 +170,8 @@ class Settler {
     needs_store("keeps_sessions", parameters_.keeps_sessions);
     needs_store("summaries", parameters_.summaries.has_value());
     if (parameters_.call.timeout != CallSettings().timeout) {
-      out_.notes.emplace_back(
-          R"(its "timeout" has no effect with cache_aside (set "cache_timeout" on the application))");
+      out_.notes.emplace_back(R"(its "timeout" has no effect with cache_aside )"
+                              R"((set "cache_timeout" on the application))");
     }
   }
 

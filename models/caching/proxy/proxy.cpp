@@ -60,7 +60,9 @@ Task<Response> Proxy::serve_if_connected(Request request) {
   Response response = co_await Cache::serve(request);
   const World& world = context_.endpoint().world();
   const auto& servers = context_.service().upstreams.front().nodes;
-  const auto refuses = [&](EndpointId server) { return world.endpoint(server).refuses_connections(); };
+  const auto refuses = [&](EndpointId server) {
+    return world.endpoint(server).refuses_connections();
+  };
   // A call that ran out of time had a connection, and so had one that a healthy store turned away.
   if (response.error == Error::unavailable && context_.elapsed() >= reconnects_at_ &&
       context_.elapsed() < request.deadline && std::ranges::any_of(servers, refuses) &&

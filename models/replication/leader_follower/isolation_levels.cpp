@@ -51,7 +51,7 @@ void settle_transactions(Parameters& parameters, Settlement& out) {
     out.problems.push_back(
         {given, "two leaders cannot isolate transactions (use on_partition: consistency)"});
   }
-    if (parameters.pull_replication == true) {
+  if (parameters.pull_replication == true) {
     out.problems.push_back({given, "is not modelled with pull_replication (remove one of them)"});
   }
   parameters.isolation = parameters.isolation.value_or(Isolation::read_committed);

@@ -11,6 +11,10 @@ using Better = MetricStyle::Better;
 constexpr EventKind committed_transaction = counter_metric("commits");
 constexpr EventKind aborted_transaction = counter_metric("aborts");
 constexpr EventKind deadlock = counter_metric("deadlocks", {.better = Better::less});
+constexpr Reason slow_detection{Reason::Role::change,
+                                "deadlocked transactions kept their locks for {number} ms",
+                                "deadlock_timeout", "x0.05"};
+constexpr EventKind late_deadlock = EventKind{"deadlock detected"}.with(slow_detection);
 constexpr EventKind lock_wait = samples_of("wait for a row lock", Unit::duration);
 
 bool overlap(const std::vector<Key>& some, const std::vector<Key>& others) {
@@ -21,7 +25,7 @@ bool overlap(const std::vector<Key>& some, const std::vector<Key>& others) {
 
 const Figures& transaction_figures() {
   static const Figures all(
-      {&committed_transaction, &aborted_transaction, &deadlock, &lock_wait},
+      {&committed_transaction, &aborted_transaction, &deadlock, &late_deadlock, &lock_wait},
       {{"abort_ratio",
         {&aborted_transaction},
         {&aborted_transaction, &committed_transaction},
@@ -107,6 +111,9 @@ Task<Error> Transactions::lock(Transaction& transaction, std::size_t place, Lock
     context_.emit(lock_wait, static_cast<std::uint64_t>(waited.count()));
   if (!granted && context_.elapsed() >= transaction.deadline) co_return Error::timeout;
   if (!granted) context_.emit(deadlock);
+  if (const auto delay = *parameters_.deadlock_timeout / std::chrono::milliseconds(1);
+      !granted && delay > 0)
+    context_.emit(late_deadlock, static_cast<std::uint64_t>(delay));
   const bool is_outdated =
       has_read && ((parameters_.checks_snapshot() && newest(key) != transaction.snapshot[place]) ||
                    (parameters_.locking == Locking::version && place < transaction.seen.size() &&

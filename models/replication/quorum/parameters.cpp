@@ -237,7 +237,9 @@ void derive_rest(Parameters& parameters, Settlement& out) {
     }
   }
   if (parameters.gc_grace && parameters.versions != Versions::last_writer_wins)
-    out.problems.push_back({"gc_grace", "tombstones are not modelled with siblings (use cassandra, or set versions=last_writer_wins)"});
+    out.problems.push_back({"gc_grace",
+                            "tombstones are not modelled with siblings (use cassandra, or set "
+                            "versions=last_writer_wins)"});
   if (!parameters.handoff_after) parameters.handoff_after = parameters.timeout * 3 / 5;
 }
 

@@ -332,7 +332,8 @@ Task<Application::Status> Application::run_once(const Step& step, Flow& flow, Sc
     if (status.hit && !step.on_hit.empty()) {
       status = co_await run_steps(step.on_hit, flow, scope, last);
     } else if (!status.hit && !step.on_miss.empty() && (!status.failed() || goes_on)) {
-      if (status.failed() && step.caches) report_failed_cache_read(step, asked, flow.request.deadline);
+      if (status.failed() && step.caches)
+        report_failed_cache_read(step, asked, flow.request.deadline);
       status = co_await run_miss(step, flow, scope, last);
     }
   }
@@ -355,7 +356,8 @@ void Application::report_failed_cache_read(const Step& step, Time asked, Time de
   const Duration timeout = options_of(step, parameters_.call, parameters_.cache_timeout).timeout;
   if (step.timeout || now < std::min(asked + timeout, deadline) || now < next_cache_report_) return;
   next_cache_report_ = now + std::chrono::seconds(1);
-  emit(now < deadline ? cache_timed_out : cache_outwaited, static_cast<std::uint64_t>(timeout / std::chrono::milliseconds(1)));
+  emit(now < deadline ? cache_timed_out : cache_outwaited,
+       static_cast<std::uint64_t>(timeout / std::chrono::milliseconds(1)));
 }
 
 }  // namespace faultline::application

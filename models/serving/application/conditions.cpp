@@ -74,7 +74,7 @@ void Application::guard_by_lock(const Step& step, const Flow& flow, Request& req
     if (step.put && context_.elapsed() >= lock.expires) emit(late_write);
     return;
   }
-    if (!step.put) return;
+  if (!step.put) return;
   std::uint64_t& highest = run_.fences[{store_name(*step.route), request.key}];
   request.set_body(condition_of(
       [&highest, &versions = run_.versions, monitor = context_.service().monitor,

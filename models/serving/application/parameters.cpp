@@ -181,9 +181,8 @@ const ParameterTable<Parameters>& Application::parameters() {
       boolean("fencing", &Parameters::fencing,
               "fencing tokens: a hold with a ttl gets a rising number, and a store refuses a put "
               "once a later holder has used the row; off by default"),
-      duration("cache_timeout", &Parameters::cache_timeout,
-               "timeout of each call to a cache; by default 100ms, or `timeout` if that is less")
-          .above(Duration::zero())
+      period("cache_timeout", &Parameters::cache_timeout,
+             "timeout of each call to a cache; by default 100ms, or `timeout` if that is less")
           .live(),
       included(&Parameters::call, call_parameters()),
   };

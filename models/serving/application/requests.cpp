@@ -236,7 +236,7 @@ Application::Status Application::end_request(const Step& step, Flow& flow, const
     log->end(*entry, response);
   }
   if (effect != nullptr) effect->outcome = response.outcome;
-    if (!response.accepted()) return Status{response.outcome, response.error};
+  if (!response.accepted()) return Status{response.outcome, response.error};
   if (flow.lock && step.get && !step.caches && parameters_.fencing == true) {
     std::uint64_t& highest = run_.fences[{store_name(*step.route), request.key}];
     highest = std::max(highest, run_.versions.at(flow.lock->version).token);

@@ -372,9 +372,9 @@ class StepResolver {
                                  target.name, step.lease ? "a lease" : given.key));
     }
     if (step.put && !step.caches && !is_atomic && parameters_.fencing == true) {
-      throw BadValue(fmt::format(
-          R"("{}" cannot test a fencing token (use a leader_follower or raft store, such as postgres or etcd))",
-          target.name));
+      throw BadValue(fmt::format(R"("{}" cannot test a fencing token )"
+                                 "(use a leader_follower or raft store, such as postgres or etcd)",
+                                 target.name));
     }
     if ((step.decrement || step.action == Action::increment) && is_cache(target)) {
       throw BadValue(fmt::format(

@@ -73,7 +73,10 @@ class Backend::Turn final : public Candidates {
     asked_.reserve(2);
   }
 
+  ~Turn() override { end_turn_around(); }
+
   std::optional<EndpointId> next() override {
+    end_turn_around();
     if (!asked_.empty() && reaction() == Reaction::same) return begin_at(asked_.back());
     const auto server = backend_.choose(request_, asked_);
     if (!server) {
@@ -95,7 +98,12 @@ class Backend::Turn final : public Candidates {
 
   std::optional<Duration> retry_after() override {
     if (!rules().on_refused && failure_ <= Failure::reset) return Duration::zero();
-    if (reaction() == Reaction::same) return turn_around;
+    if (reaction() == Reaction::same) {
+      // The request stays assigned to its server, which makes a dead server look busy.
+      if (!backend_.connections_ && !std::exchange(turns_around_, true))
+        backend_.fleet_.add_task(asked_.back());
+      return turn_around;
+    }
     if (reaction() != Reaction::next) return std::nullopt;
     // A proxy asks no server twice, and does not repeat a write that a server has answered.
     const bool repeats_write =
@@ -128,6 +136,10 @@ class Backend::Turn final : public Candidates {
   enum class Failure : std::uint8_t { none, refused, reset, timeout, error, client_left };
 
   const Parameters& rules() const { return backend_.parameters_; }
+
+  void end_turn_around() {
+    if (std::exchange(turns_around_, false)) backend_.fleet_.remove_task(asked_.back());
+  }
 
   Failure failure_of(Ending ending) const {
     if (ending == Ending::refused) return Failure::error;
@@ -177,6 +189,7 @@ class Backend::Turn final : public Candidates {
   // Of the latest attempt.
   bool was_accepted_ = false;  ///< its connection was not refused
   Failure failure_ = Failure::none;
+  bool turns_around_ = false;
 };
 
 Backend::Backend(Context& context, const Upstream& upstream, const Parameters& parameters,

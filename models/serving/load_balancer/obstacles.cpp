@@ -24,7 +24,12 @@ constexpr ObstacleKind outwaits_client{
 Obstacle Backend::obstacle(const Inquiry& inquiry) const {
   const EndpointId self = context_.self();
   if (inquiry.client != self) {
-    if (!fleet_.any_ejected() || fleet_.any_in_rotation_but({})) return {};
+    const auto refuses = [&](EndpointId each) {
+      return inquiry.world.endpoint(each).refuses_connections();
+    };
+    if (fleet_.any_in_rotation_but({}) ||
+        !(fleet_.any_ejected() || std::ranges::all_of(upstream_.nodes, refuses)))
+      return {};
     const auto runs = [&](EndpointId each) { return inquiry.runs(each); };
     if (std::ranges::none_of(upstream_.nodes, runs))
       return {.kind = &obstacles::all_down, .behind = upstream_.nodes.front()};

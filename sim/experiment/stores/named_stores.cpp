@@ -115,8 +115,14 @@ Json named_store(const std::string& name, const ClusterShape& shape, const Regis
     const Json configurations = configurations_of(title, shape, registry);
     std::vector<std::string> known{title};
     for (const auto& each : configurations.items()) known.push_back(title + ":" + each.key());
-    const bool has_levels = preset != nullptr && std::ranges::count(preset->defaults, "deadlock_timeout", &PresetDefault::parameter) > 0;
-    title = spelled_as(name, known, has_levels ? "is neither read_committed, repeatable_read, serializable nor a known configuration" : "is no known configuration");
+    const bool has_levels =
+        preset != nullptr &&
+        std::ranges::count(preset->defaults, "deadlock_timeout", &PresetDefault::parameter) > 0;
+    title = spelled_as(
+        name, known,
+        has_levels
+            ? "is neither read_committed, repeatable_read, serializable nor a known configuration"
+            : "is no known configuration");
     db.update(configurations.at(title.substr(title.find(':') + 1)));
   }
   Json topology = {{"between_zones", {{"latency", tails::between_zones}}}};

@@ -135,10 +135,11 @@ Json parameter_json(const std::string& pointer, const std::string& name,
     }
   }
   Json parameter = {{"pointer", pointer}, {"name", name},       {"values", values},
-          {"kind", kind},       {"numbers", numbers}, {"unit", unit}};
+                    {"kind", kind},       {"numbers", numbers}, {"unit", unit}};
   // An axis names the service that it changes, unless there is no other.
   for (const ServiceSettings& each : scenario.services) {
-    if (member_at(scenario.as_run, {"services"}).size() > 1 && pointer.starts_with(pointer_to("/services", each.name) + "/"))
+    if (member_at(scenario.as_run, {"services"}).size() > 1 &&
+        pointer.starts_with(pointer_to("/services", each.name) + "/"))
       parameter["owner"] = {{"name", each.name}, {"consumes", each.model->consumes()}};
   }
   return parameter;
@@ -161,8 +162,8 @@ Json sweep_head(const SweepPlan& plan) {
     head["warmup_detection"] = base.warmup_detection;
   }
   for (std::size_t i = 0; i < plan.settings().axes.size(); ++i) {
-    head["parameters"].push_back(
-        parameter_json(plan.settings().axes[i].pointer(), plan.names()[i], values_of(plan, i), base));
+    head["parameters"].push_back(parameter_json(plan.settings().axes[i].pointer(), plan.names()[i],
+                                                values_of(plan, i), base));
     head["base"][plan.settings().axes[i].pointer()] = plan.base_values()[i];
   }
   return head;

@@ -17,6 +17,7 @@ bool comes_back(const ParameterInfo& info) {
                                                  "resend_after", "retransmission"};
   if (info.name == "pool_timeout") return false;      // once for each request, and 0 is no wait
   if (info.name == "catch_up_timeout") return false;  // likewise, for each election
+  if (info.name == "deadlock_timeout") return false;  // likewise, for each wait for a lock
   return info.sentence.find("how often") != std::string::npos ||
          info.name.find("timeout") != std::string::npos || others.contains(info.name);
 }

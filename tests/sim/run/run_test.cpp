@@ -114,6 +114,8 @@ TEST_CASE("what expectations may name is what results have") {
   const WholeRun world(scenario(quorum_cp, cut));
   const Json result = world.result();
   std::set<std::string> wanted(workload_metrics().begin(), workload_metrics().end());
+  // Only a workload that can show these anomalies has them.
+  for (const char* metric : {"write_skews", "backward_reads"}) wanted.erase(metric);
   for (const std::string& metric : grouped_metrics()) {
     for (const char* group : {"kinds.get.", "kinds.put.", "regions.near."}) {
       wanted.insert(group + metric);

@@ -84,8 +84,8 @@ test('every view lists declared metrics', () => {
   const {views, workload, service, replicas} = JSON.parse(
     readFileSync(new URL('../../../tools/report/metrics.json', import.meta.url), 'utf8'),
   );
-  // These two views also name metrics that models declare.
-  const {losses, for_people: forPeople, ...builtIn} = views;
+  // These views also name metrics that models declare.
+  const {losses, box, for_people: forPeople, ...builtIn} = views;
   const folder = new URL('../../../models/', import.meta.url).pathname;
   const sources = readdirSync(folder, {recursive: true})
     .filter((name) => /\.[ch]pp$/.test(name))
@@ -93,7 +93,9 @@ test('every view lists declared metrics', () => {
     .join();
   const undeclared = [
     ...Object.values(builtIn).flat(),
-    ...[...losses, ...forPeople].filter((path) => !(path in replicas || sources.includes(`"${path}"`))),
+    ...[...losses, ...box, ...forPeople].filter(
+      (path) => !(path in replicas || sources.includes(`"${path}"`)),
+    ),
   ].filter((path) => !(path in workload) && !(path in service));
   assert.deepEqual([...new Set(undeclared)], []);
 });

@@ -83,15 +83,16 @@ int lesson_command(const CLI::App& command, const RunOptions& options) {
   if ((options.scenarios.size() > 1) != (command.get_name() == "compare"))
     refuse("--lesson", "wrong number of files (use run for one, and compare for several)");
   check_jobs(options.jobs);
-    const std::vector<std::string>& sections = command.get_option("--lesson")->results();
+  const std::vector<std::string>& sections = command.get_option("--lesson")->results();
   Json request = request_for(options, sections);
   request["draws"] = !options.no_report;
   const std::vector<std::string> script = course_script("print.mjs", request);
-const auto print = [&] { return become_script(script); };
+  const auto print = [&] { return become_script(script); };
   return options.open ? in_child(print, console()) : print();
 }
 
-int draw_lesson(const RunOptions& options, const std::vector<std::string>& sections, const Json& figure) {
+int draw_lesson(const RunOptions& options, const std::vector<std::string>& sections,
+                const Json& figure) {
   Json request = request_for(options, sections);
   request["figure"] = figure;
   const std::vector<std::string> script = course_script("print.mjs", request);
@@ -99,7 +100,8 @@ int draw_lesson(const RunOptions& options, const std::vector<std::string>& secti
 }
 
 int lessons_command(const std::vector<std::string>& words, const std::string& cards) {
-  return become_script(course_script("list.mjs", {{"words", words}, {"isHint", false}, {"cards", cards}}));
+  return become_script(
+      course_script("list.mjs", {{"words", words}, {"isHint", false}, {"cards", cards}}));
 }
 
 void suggest_lessons(std::vector<std::string> words) {

@@ -12,9 +12,11 @@ bool asks_for_lesson(const CLI::App& command, const RunOptions& options);
 int lesson_command(const CLI::App& command, const RunOptions& options);
 
 /// `plot LESSON`. `sections` has the values of --lesson, and `figure` a "size" and a "title".
-int draw_lesson(const RunOptions& options, const std::vector<std::string>& sections, const Json& figure);
+int draw_lesson(const RunOptions& options, const std::vector<std::string>& sections,
+                const Json& figure);
 
-/// `faultline lessons`, which writes flashcards if `cards` names a file. Returns the exit status, or throws BadInput.
+/// `faultline lessons`, which writes flashcards if `cards` names a file. Returns the exit status,
+/// or throws BadInput.
 int lessons_command(const std::vector<std::string>& words, const std::string& cards);
 
 /// Lists on standard error the lessons that match the unknown names among `words`, or else an

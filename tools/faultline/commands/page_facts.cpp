@@ -56,7 +56,8 @@ PageFacts::Box box_of(const summary::Summary& run, const summary::Service& servi
   for (const summary::MetricStyle& each : service.metrics) {
     if (each.headline) metrics.push_back(each.name);
   }
-  const auto own = std::ranges::find_if(metrics, [&](const std::string& each) { return service.all().numbers(each) > 0; });
+  const auto own = std::ranges::find_if(
+      metrics, [&](const std::string& each) { return service.all().numbers(each) > 0; });
   if (own != metrics.end()) {
     const BuiltinMetric* const builtin = find_builtin_metric(*own);
     box.metric = *own;
@@ -65,8 +66,9 @@ PageFacts::Box box_of(const summary::Summary& run, const summary::Service& servi
   }
   for (const summary::RunHarm& harm : harms) {
     const std::string& of = harm.quantity.of;
-    const std::string& source = !harm.cause.service.empty() ? harm.cause.service
-                                : run.workloads.contains(of) ? run.workloads[of].target : of;
+    const std::string& source = !harm.cause.service.empty()  ? harm.cause.service
+                                : run.workloads.contains(of) ? run.workloads[of].target
+                                                             : of;
     if (harm.is_trifle || source != service.name || harm.group == summary::HarmClass::failures ||
         harm.group == summary::HarmClass::slowness)
       continue;

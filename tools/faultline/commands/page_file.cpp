@@ -101,8 +101,8 @@ Json page_json(const findings::Page& page, const summary::Summary& run) {
   return json;
 }
 
-void write_page(const std::string& folder, const findings::Page& page,
-                const summary::Summary& run, const Json& lesson) {
+void write_page(const std::string& folder, const findings::Page& page, const summary::Summary& run,
+                const Json& lesson) {
   Json json = page_json(page, run);
   if (!lesson.is_null()) json["lesson"] = lesson;
   if (run.trials.known()) {

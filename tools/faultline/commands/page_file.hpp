@@ -13,7 +13,8 @@ namespace faultline {
 Json page_json(const findings::Page& page, const summary::Summary& run);
 
 // These write the page of a run, and of a comparison. They throw CannotWrite.
-void write_page(const std::string& folder, const findings::Page& page, const summary::Summary& run, const Json& lesson = nullptr);
+void write_page(const std::string& folder, const findings::Page& page, const summary::Summary& run,
+                const Json& lesson = nullptr);
 void write_page(const std::string& out, const findings::Page& page,
                 const std::vector<summary::ComparedRun>& runs,
                 const std::vector<summary::DifferingSetting>& settings);

@@ -68,7 +68,7 @@ Json pattern_assignments(const std::string& typed, const Json& written, const Sc
     throw BadValue(fmt::format("takes no value (write {})", typed.substr(0, colon)));
   const Json value =
       colon == std::string::npos ? member_at(general, {"value"}) : Json(typed.substr(colon + 1));
-    if (general.contains("note")) warn_once(general["note"]);
+  if (general.contains("note")) warn_once(general["note"]);
   Json all = Json::object();
 
   const auto assign = [&](const std::string& object, const Json& values) {

@@ -83,7 +83,9 @@ export function pageRoutes() {
   for (const [path, generate] of Object.entries(generatedModules)) {
     routes.get(`/${path}`, (_, response) => response.type('js').send(generate()));
   }
-  for (const file of ['errors', 'experiment', 'metrics', 'search'].map((name) => `course/${name}.mjs`)) {
+  for (const file of ['errors', 'experiment', 'metrics', 'search'].map(
+    (name) => `course/${name}.mjs`,
+  )) {
     routes.get(`/${file}`, (_, response) => response.sendFile(file, {root: tools}));
   }
   for (const folder of ['lab/page', 'lab/node_modules', 'report']) {

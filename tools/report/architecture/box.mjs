@@ -329,7 +329,8 @@ function sceneGauges(markup, {name}) {
     const {queue = 0, lags = false} = view.loads.get(name) ?? {};
     return queue < 2 && !lags ? view.metric?.(name) : null;
   };
-  const queueText = (/** @type {Load | undefined} */ load) => (load ? compact(Math.round(load.queue)) : '–');
+  const queueText = (/** @type {Load | undefined} */ load) =>
+    load ? compact(Math.round(load.queue)) : '–';
   return [
     readout(
       markup,

@@ -3,7 +3,8 @@ import {config, palette, schema, wrapped} from '../theme.mjs';
 import {lineLayers} from './lines.mjs';
 
 /**
- * @typedef {{label: string, series: string, text: string, number: number | null, unit: string}} Point
+ * @typedef {{label: string, series: string, text: string, number: number | null,
+ *   unit: string}} Point
  * @typedef {{mark: string, log: boolean, title: string, corner: string, panels: Point[][]}} Chart
  * @typedef {{width: number, height?: number}} Room  Without a height, the cases decide it.
  */
@@ -56,7 +57,10 @@ function barPanel(plot, points, size) {
   const labelOffset = {expr: `-6.5 * (length(${wrapping(labels, 30)}) - 1)`};
   return {
     width,
-    height: Math.min(size.height ?? Infinity, labels.length * (size.height ? 2 : 1) * Math.max(14 * lines + 12, 20 * barsPerCase + 8)),
+    height: Math.min(
+      size.height ?? Infinity,
+      labels.length * (size.height ? 2 : 1) * Math.max(14 * lines + 12, 20 * barsPerCase + 8),
+    ),
     data: {values: points.map((point) => ({...point, number: Math.max(low, point.number ?? low)}))},
     encoding: {
       y: {
@@ -135,7 +139,10 @@ export function lessonSpec(plot, size = {width: 640}) {
   const panels = plot.panels.map((points) => {
     const names = distinct(points, 'series');
     const heading = [names.length === 1 && names[0], plot.log && '(log scale)'];
-    const text = wrapped(heading.filter(Boolean).join(' '), (size.width * 72) / 640 / plot.panels.length);
+    const text = wrapped(
+      heading.filter(Boolean).join(' '),
+      (size.width * 72) / 640 / plot.panels.length,
+    );
     return {
       title: {text, fontSize: 12, fontWeight: 400, offset: 6, frame: 'group'},
       ...(plot.mark === 'bar' ? barPanel : linePanel)(plot, points, size),

@@ -6,8 +6,8 @@ import {escape, figures, table} from '../html.mjs';
 /**
  * @typedef {{text?: string, rows?: string[][], chart?: import('../charts/lesson.mjs').Chart}} Block
  *   It is a paragraph or a table. A simulated table has a chart.
- * @typedef {{id: string, question: string, answer: string, blocks: Block[], others: string[]}} LessonPage
- *   `others` names the other sections that run the same file.
+ * @typedef {{id: string, question: string, answer: string, blocks: Block[],
+ *   others: string[]}} LessonPage  `others` names the other sections that run the same file.
  */
 
 /** @type {(lesson: LessonPage) => import('../drawing.mjs').Figure[]} */

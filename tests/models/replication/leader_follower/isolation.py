@@ -64,7 +64,9 @@ class Levels(unittest.TestCase):
             skewed, serial = (Run(f"{store}:{level} --pattern write-skew")
                               for level in ("repeatable_read", "serializable"))
             # A row has 2.5 transactions a second, so a is 0.051.
-            self.assertAlmostEqual(skewed.clients["write_skews"] / skewed.clients["operations"], 0.045, delta=0.015)
+            self.assertAlmostEqual(
+                skewed.clients["write_skews"] / skewed.clients["operations"], 0.045, delta=0.015
+            )
             self.assertFalse(skewed.holds("serializable"))
             self.assertEqual(serial.clients["write_skews"], 0)
             self.assertTrue(serial.holds("serializable"))
@@ -78,11 +80,21 @@ class Levels(unittest.TestCase):
         self.assertGreater(retried.clients["latency"]["p99"], 2 * plain.clients["latency"]["p99"])
 
     def test_a_report_sees_one_snapshot_above_read_committed(self):
-        readers = json.dumps({"target": "db", "arrivals": {"poisson": "50/s"}, "mix": {"transaction": 1},
-                              "keys": {"count": 4}, "transaction": {"keys": 4, "writes": 0}},
-                             separators=(",", ":"))
-        for store, is_atomic in (("read_committed,locking=for_update", False), ("repeatable_read", True),
-                                 ("repeatable_read,read_from=followers,lag=50ms", True)):
+        readers = json.dumps(
+            {
+                "target": "db",
+                "arrivals": {"poisson": "50/s"},
+                "mix": {"transaction": 1},
+                "keys": {"count": 4},
+                "transaction": {"keys": 4, "writes": 0},
+            },
+            separators=(",", ":"),
+        )
+        for store, is_atomic in (
+            ("read_committed,locking=for_update", False),
+            ("repeatable_read", True),
+            ("repeatable_read,read_from=followers,lag=50ms", True),
+        ):
             run = Run(f"mariadb:{store} --pattern transfer --keys 4 --load 20/s --duration 10s",
                       f"--set /workloads/readers={readers}")
             self.assertEqual(run.holds("read_atomic"), is_atomic, store)
@@ -102,7 +114,10 @@ class Levels(unittest.TestCase):
         self.assertEqual(broken.returncode, 1, broken.stdout + broken.stderr)
 
     def test_a_failover_that_loses_commits_loses_whole_ones(self):
-        run = Run("postgres:serializable,lag=500ms --pattern transfer --keys 10000 --crash leader@5s+40s --duration 60s")
+        run = Run(
+            "postgres:serializable,lag=500ms",
+            "--pattern transfer --keys 10000 --crash leader@5s+40s --duration 60s"
+        )
         self.assertGreater(run.db["lost_writes"], 0)
         self.assertEqual(run.db["lost_writes"] % 2, 0)
         self.assertTrue(run.holds("read_atomic"))
@@ -114,8 +129,13 @@ class Levels(unittest.TestCase):
             self.assertIn("repeatable_read", done.stderr)
 
     def test_the_screen_names_the_anomaly_with_an_example(self):
-        self.assertRegex(screen("mysql --pattern lost-update"), r"lost updates: at \S+ s two transactions read row \d")
-        self.assertRegex(screen("postgres:repeatable_read --pattern write-skew"), r"write skew: at \S+ s two")
+        self.assertRegex(
+            screen("mysql --pattern lost-update"),
+            r"lost updates: at \S+ s two transactions read row \d",
+        )
+        self.assertRegex(
+            screen("postgres:repeatable_read --pattern write-skew"), r"write skew: at \S+ s two"
+        )
         self.assertIn("had no effect", screen("postgres:serializable --duration 3s"))
 
 
@@ -123,15 +143,22 @@ class Causes(unittest.TestCase):
     def test_a_collapse_by_deadlocks_names_their_timeout(self):
         busy = "--pattern transfer --load 200/s"
         self.assertIn("(deadlock_timeout)", screen("postgres:locking=for_update", busy))
-        self.assertLess(Run("postgres:locking=for_update,deadlock_timeout=50ms", busy).db["deadlocks"], 10)
+        self.assertLess(
+            Run("postgres:locking=for_update,deadlock_timeout=50ms", busy).db["deadlocks"], 10
+        )
 
     def test_a_cache_timeout_that_outlasts_the_clients_is_named(self):
-        self.assertIn("cache_timeout", screen("app:cache_timeout=2s+redis+postgres --pause redis --load 100/s"))
+        self.assertIn(
+            "cache_timeout",
+            screen("app:cache_timeout=2s+redis+postgres --pause redis --load 100/s"),
+        )
 
 
 class OtherChapters(unittest.TestCase):
     def test_hints_deliver_the_deletes_of_a_short_outage(self):
-        self.assertEqual(Run("cassandra --pattern deletes --crash db/0@10s+5s").db["resurrected"], 0)
+        self.assertEqual(
+            Run("cassandra --pattern deletes --crash db/0@10s+5s").db["resurrected"], 0
+        )
         self.assertEqual(call("run riak --pattern deletes").returncode, 2)
 
     def test_a_row_returns_only_if_a_replica_misses_its_tombstone(self):
@@ -139,7 +166,9 @@ class OtherChapters(unittest.TestCase):
         self.assertGreater(Run("cassandra", away).db["resurrected"], 0)
         self.assertEqual(Run("cassandra:gc_grace=80s", away).db["resurrected"], 0)
         self.assertGreater(Run("cassandra:gc_grace=60s,hint_window=1s", away).db["resurrected"], 0)
-        self.assertEqual(Run("cassandra:gc_grace=60s,hint_window=1s,anti_entropy=10s", away).db["resurrected"], 0)
+        self.assertEqual(
+            Run("cassandra:gc_grace=60s,hint_window=1s,anti_entropy=10s", away).db["resurrected"], 0
+        )
         calm = Run("cassandra:consistency=QUORUM --pattern deletes")
         self.assertEqual((calm.db["resurrected"], calm.clients["stale_reads"]), (0, 0))
 
@@ -150,13 +179,17 @@ class OtherChapters(unittest.TestCase):
             self.assertGreater(run.lost, 0)
             fenced = Run(store, "--pattern lock --set fencing=true", pause)
             self.assertEqual(fenced.lost, 0)
-            self.assertTrue(0 < fenced.service("app")["fenced_writes"] <= run.service("app")["late_writes"])
+            self.assertTrue(
+                0 < fenced.service("app")["fenced_writes"] <= run.service("app")["late_writes"]
+            )
         self.assertEqual(Run("redis --pattern lock:30s", pause).lost, 0)
         self.assertIn("had expired", screen("redis --pattern lock", pause))
 
     def test_time_runs_backwards_unless_a_client_stays_with_one_replica(self):
-        spread, sticky = (Run(f"postgres:lag=200ms,read_from={rule} --pattern monotonic-reads --duration 5s")
-                          for rule in ("any", "nearest"))
+        spread, sticky = (
+            Run(f"postgres:lag=200ms,read_from={rule} --pattern monotonic-reads --duration 5s")
+            for rule in ("any", "nearest")
+        )
         self.assertGreater(spread.clients["backward_reads"], 0.01)
         self.assertEqual(sticky.clients["backward_reads"], 0)
 

@@ -121,9 +121,10 @@ TEST_CASE("health checks find a dead server") {
   const Balanced run(
       {.balancer = R"(, "client": "naive", "check_every": "100ms", "check_timeout": "50ms")",
        .faults = crash});
-  // Three checks, the last of which ends 350 to 450 ms after the crash: a quarter of the requests.
-  CHECK(run.not_well() >= 35);
-  CHECK(run.not_well() <= 45);
+  // Three checks, the last of which is refused 200 to 300 ms after the crash: a quarter of the
+  // requests.
+  CHECK(run.not_well() >= 20);
+  CHECK(run.not_well() <= 30);
   CHECK(run.events(load_balancer::server_lost) == 1);
   CHECK(run.events(load_balancer::server_returned) == 1);
 }

@@ -39,7 +39,7 @@ TEST_CASE("every figure that is not a plain number has the unit of its kind") {
   CHECK(measured_in(Unit::duration, workload_metrics()) == spans);
   CHECK(measured_in(Unit::fraction, workload_metrics()) ==
         std::vector<std::string>{"availability", "served_fraction", "degraded_fraction",
-                                 "stale_fraction", "missed_own_writes"});
+                                 "stale_fraction", "missed_own_writes", "backward_reads"});
   CHECK(measured_in(Unit::rate, workload_metrics()) ==
         std::vector<std::string>{"throughput", "goodput"});
   CHECK(measured_in(Unit::size, workload_metrics()).empty());

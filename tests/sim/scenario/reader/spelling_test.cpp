@@ -133,7 +133,7 @@ TEST_CASE("either spelling overrides a preset's default") {
     if (!key.empty()) document.set("/services/app/" + key, "0.25");
     return scenario_of(document).as_run["services"]["app"]["most_ejected"].get<double>();
   };
-  CHECK(ejected("") == 0.99);
+  CHECK(ejected("") == 1);
   CHECK(ejected("most_ejected") == 0.25);
   CHECK(ejected("max_ejected") == 0.25);
 }

@@ -81,7 +81,7 @@ TEST_CASE("resolve gives the same pointer whatever a scenario is called") {
     scenario["name"] = "renamed";
     CHECK(resolve(scenario, row.name) == row.pointer);
   }
-  for (const char* name : {"timeout", "isolation"})
+  for (const char* name : {"timeout", "no_such_setting"})
     CHECK_THROWS_AS(resolve(open(parse_line("app+postgres")).root(), name), BadValue);
 }
 

@@ -39,7 +39,8 @@ CLI::App* add_plot_command(CLI::App& app, plot::PlotOptions& options) {
       "messages of a stale_read or a lost_write")
       ->check(CLI::IsMember({"operations", "roles", "stale_read", "lost_write"}).description(""))
       ->excludes("--x", "--y", "--cdf");
-  command->add_flag("--lesson", options.lesson, "--lesson=SECTION chooses among the file's lessons");
+  command->add_flag("--lesson", options.lesson,
+                    "--lesson=SECTION chooses among the file's lessons");
   add("--of", options.of, "NAME", "only this workload or service");
   complete_with(add("--phase", options.phase, "PHASE", "before, during or after the fault, or all"),
                 {"before", "during", "after", "all"});

@@ -56,17 +56,20 @@ Json pixels_of(const std::string& size) {
 /// A file beside a page of the course needs no metric, because its lesson has a chart.
 bool asks_for_lesson(const PlotOptions& options) {
   const std::filesystem::path file = options.run.scenarios.front();
-  const std::string axes = options.x + options.series + options.show + options.of + options.phase + options.log;
+  const std::string axes =
+      options.x + options.series + options.show + options.of + options.phase + options.log;
   std::error_code error;
-  return options.run.scenarios.size() == 1 && options.y.empty() && axes.empty() && !options.run.trials &&
-         is_regular_file(file, error) && exists(file.parent_path() / "README.md", error);
+  return options.run.scenarios.size() == 1 && options.y.empty() && axes.empty() &&
+         !options.run.trials && is_regular_file(file, error) &&
+         exists(file.parent_path() / "README.md", error);
 }
 
 void check_options(const PlotOptions& options) {
   check_jobs(options.run.jobs);
   check_range("--trials", options.run.trials.value_or(1), 1'000);
   if (!options.lesson.empty() && !asks_for_lesson(options))
-    refuse("--lesson", "draws the table of one lesson (name its file, and no metric, axis or trials)");
+    refuse("--lesson",
+           "draws the table of one lesson (name its file, and no metric, axis or trials)");
   if (options.y.empty() && options.show.empty() && !asks_for_lesson(options))
     refuse("plot", "needs a metric (such as --y availability, --cdf latency or --show roles)");
   if (options.x == "throughput" && options.series.starts_with("load="))
@@ -282,7 +285,8 @@ Json chart_of(const PlotPoints& points, const PlotOptions& options) {
                        "(faultline run --verbose shows what has one)");
   }
   chart["parts"] = std::move(parts);
-  chart["parameter"] = parameter_json(points.x_pointer, points.x_pointer, values, points.all.front().scenario);
+  chart["parameter"] =
+      parameter_json(points.x_pointer, points.x_pointer, values, points.all.front().scenario);
   return chart;
 }
 
@@ -327,7 +331,8 @@ PlotPoints checked_points(PlotOptions& options) {
 
 int write_lesson(const PlotOptions& options, const Json& size) {
   check_output_file(options.run.out, options.run.scenarios, is_plot);
-  return draw_lesson(options.run, options.lesson, {{"size", size}, {"title", options.title}, {"heading", csv_heading}});
+  return draw_lesson(options.run, options.lesson,
+                     {{"size", size}, {"title", options.title}, {"heading", csv_heading}});
 }
 
 int write_chart(PlotOptions& options, const Json& size) {
@@ -351,7 +356,8 @@ int write_chart(PlotOptions& options, const Json& size) {
 int draw(PlotOptions& options) {
   check_options(options);
   const Json size = pixels_of(options.size);
-  const int status = asks_for_lesson(options) ? write_lesson(options, size) : write_chart(options, size);
+  const int status =
+      asks_for_lesson(options) ? write_lesson(options, size) : write_chart(options, size);
   if (status != exit_ok) return status;
   fmt::print("chart {}\n", options.run.out);
   if (options.run.open) open_in_browser(options.run.out);

@@ -14,7 +14,8 @@ const maxMatches = 8;
 
 const study = (/** @type {Section} */ section) => predictThen(section, () => openSection(section));
 
-const titleOf = (/** @type {Section} */ {id, title}) => (progress.value.done?.[id] ? `✓ ${title}` : title);
+const titleOf = (/** @type {Section} */ {id, title}) =>
+  progress.value.done?.[id] ? `✓ ${title}` : title;
 
 /** @param {Section} section */
 const card = (section) => html`<button key=${section.id} class="gallery-card" data-id=${section.id}
@@ -62,8 +63,16 @@ export function search(query) {
   const stems = stemsOf(query);
   const refusal = refusalOf(declined, query);
   const found = refusal || stems.length === 0 ? [] : rank(entries, query).found;
-  const terms = glossary.filter(({term}) => stems.length > 0 && stems.every((each) => stemsOf(term).includes(each)));
-  return {refusal, terms, found: found.filter(({id}, i) => found.findIndex((each) => each.id === id) === i).slice(0, maxMatches)};
+  const terms = glossary.filter(
+    ({term}) => stems.length > 0 && stems.every((each) => stemsOf(term).includes(each)),
+  );
+  return {
+    refusal,
+    terms,
+    found: found
+      .filter(({id}, i) => found.findIndex((each) => each.id === id) === i)
+      .slice(0, maxMatches),
+  };
 }
 
 /** A design has no section in the lab, so its scenario opens. @param {import('../../../course/entries.mjs').Entry} entry */

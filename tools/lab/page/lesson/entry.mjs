@@ -19,7 +19,10 @@ import {systemsOf} from './systems.mjs';
  */
 
 export const course = signal(
-  /** @type {Course} */ ({start: [], lessons: [], glossary: [], entries: [], declined: [], problems: []}),
+  /** @type {Course} */ ({
+    ...{start: [], lessons: [], glossary: []},
+    ...{entries: [], declined: [], problems: []},
+  }),
 );
 
 /** In the gallery's order. @returns {Section[]} */

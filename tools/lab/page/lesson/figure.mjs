@@ -27,12 +27,18 @@ export function Figure({section}) {
   const chart = chartOf(isChanged ? editedExperiment(section) : experiments[chosen.value]);
   if (chart.title === answer) chart.title = '';
   const specIn = (/** @type {number} */ width, /** @type {number} */ height) =>
-    lessonSpec(chart, {width: width - 50, height: Math.max(120, height - (chart.title ? 130 : 90))});
+    lessonSpec(chart, {
+      width: width - 50,
+      height: Math.max(120, height - (chart.title ? 130 : 90)),
+    });
   return html`<section class="lesson-figure" aria-label="The lesson's chart">
-    ${experiments.length > 1 && html`<div class="segments">${experiments.map(
-      (_, i) => html`<button aria-pressed=${i === chosen.value}
+    ${
+      experiments.length > 1 &&
+      html`<div class="segments">${experiments.map(
+        (_, i) => html`<button aria-pressed=${i === chosen.value}
         onClick=${() => (chosen.value = i)}>Experiment ${i + 1}</button>`,
-    )}</div>`}
+      )}</div>`
+    }
     <${Chart} key=${JSON.stringify(chart)} specIn=${specIn} />
   </section>`;
 }

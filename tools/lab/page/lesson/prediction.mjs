@@ -32,15 +32,26 @@ export function predictThen(section, open) {
   return (asked.value = {section, open});
 }
 
+const toggleAsking = () =>
+  (progress.value = {...progress.value, asksFirst: !progress.value.asksFirst});
+
+const showModal = (/** @type {HTMLDialogElement | null} */ dialog) =>
+  dialog && !dialog.open && dialog.showModal();
+
 export const PredictionSwitch = () => html`<label class="asks-first">
   <input type="checkbox" checked=${progress.value.asksFirst}
-    onChange=${() => (progress.value = {...progress.value, asksFirst: !progress.value.asksFirst})} />
+    onChange=${toggleAsking} />
   Predict first</label>`;
 
 /** @param {{section: Section, open: () => unknown}} props */
 export function Prediction({section, open}) {
   const guess = useSignal('');
-  const {question = '', choices = [], right = [], result} = predictionOf(section.experiments[0]) ?? {};
+  const {
+    question = '',
+    choices = [],
+    right = [],
+    result,
+  } = predictionOf(section.experiments[0]) ?? {};
   const record = (/** @type {'right' | 'wrong' | 'skipped'} */ outcome) =>
     (progress.value = {...progress.value, done: {...progress.value.done, [section.id]: outcome}});
   const choose = (/** @type {string} */ choice) => {
@@ -55,8 +66,7 @@ export function Prediction({section, open}) {
   const toneOf = (/** @type {string} */ choice) =>
     guess.value && (right.includes(choice) ? 'good' : choice === guess.value ? 'bad' : '');
   return html`<dialog class="prediction" aria-label="Predict the result"
-    ref=${(/** @type {HTMLDialogElement | null} */ dialog) => dialog && !dialog.open && dialog.showModal()}
-    onClose=${() => (asked.value = null)}>
+    ref=${showModal} onClose=${() => (asked.value = null)}>
     <p class="dim">${section.title}</p>
     <h2>${section.question || section.title}</h2>
     <p>Predict first. <b>${question}</b></p>

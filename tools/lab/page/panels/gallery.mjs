@@ -131,12 +131,14 @@ export function Gallery() {
     </header>
     ${browsing && html`<${Start} />`}
     ${course.value.problems.map(
-      (text) => html`<p class="task-error" role="alert">Left out until the lab restarts: ${text}</p>`,
+      (text) =>
+        html`<p class="task-error" role="alert">Left out until the lab restarts: ${text}</p>`,
     )}
     ${section(['saved', 'Your designs', 'Saved in this browser'])}
     ${browsing ? html`<${CoreEntries} />` : html`<${FoundEntries} ...${inCourse} />`}
-    ${browsing &&
-    html`<h2>Play <span>Break a system, or mend one</span></h2>
+    ${
+      browsing &&
+      html`<h2>Play <span>Break a system, or mend one</span></h2>
     <section class="gallery-grid" aria-label="Places to start">
       ${starters.map(
         ([id, sketch, name, about]) =>
@@ -145,10 +147,15 @@ export function Gallery() {
             <${Sketch} name=${sketch} /><strong>${name}</strong><span>${about}</span>
           </button>`,
       )}
-    </section>`}
+    </section>`
+    }
     ${groups.map(section)}
     ${error && html`<p class="task-error" role="alert">${error.message}</p>`}
-    ${value && found.length + inCourse.found.length + inCourse.terms.length === 0 && !inCourse.refusal &&
-    html`<p class="task-empty">No scenario matches “${query}”.</p>`}
+    ${
+      value &&
+      found.length + inCourse.found.length + inCourse.terms.length === 0 &&
+      !inCourse.refusal &&
+      html`<p class="task-empty">No scenario matches “${query}”.</p>`
+    }
   </main>`;
 }
