@@ -13,6 +13,9 @@ import {subjectOf} from './metrics.mjs';
  *   services that it changes, what their files set, and what the cell's run sets in its place.
  */
 
+/** Parts that never call each other are this far apart. They may still share a host or a link. */
+const unconnected = 1000;
+
 const pointerOf = (/** @type {string} */ assignment) => assignment.split('=')[0];
 
 /** @type {(assignment: string) => [string, string]} Its service or workload, and the rest. */
@@ -49,7 +52,7 @@ function distanceBetween({services, workloads}, from, to) {
         distances.set(far, distance + 1);
     }
   }
-  return distances.get(to) ?? Infinity;
+  return distances.get(to) ?? unconnected;
 }
 
 /** @type {(cell: Cell, edit: Edit) => Contact | null} Null if the cell is written by hand. */
@@ -118,9 +121,12 @@ export function edited(experiment, edit) {
     .filter(({nearest}) => nearest?.distance === distance)
     .sort((a, b) => a.overrides - b.overrides)
     .filter(
-      ({nearest}, i, all) => all.findIndex((each) => each.nearest.owners === nearest.owners) === i,
+      ({nearest}, i, all) =>
+        distance === unconnected ||
+        all.findIndex((each) => each.nearest.owners === nearest.owners) === i,
     );
   const addsCase =
+    distance === unconnected ||
     metrics.some((_, m) => differ(rows.map(({contacts}) => contacts[m]))) ||
     rows.some(({label, nearest}) => isStatedBy(label, nearest));
 
@@ -131,7 +137,7 @@ export function edited(experiment, edit) {
     contacts
       .filter((_, other) => kindOf(other) === kindOf(m))
       .map((each) => each && (addsCase ? {...each, distance: 0, values: ''} : each));
-  const reached = [...metrics.keys()].filter((m) => Number(contacts[m]?.distance) < Infinity);
+  const reached = [...metrics.keys()].filter((m) => Number(contacts[m]?.distance) < unconnected);
   const isVaried = (/** @type {number} */ m) =>
     differ(alike(m)) || isStatedBy(metrics[m], contacts[m]);
   const added = reached

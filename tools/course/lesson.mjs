@@ -152,7 +152,8 @@ export async function pageOf(request) {
   if (option) throw new InputError(`${path}: a table cannot use ${option} (remove it)`);
   const edit = await editOf(request, section.experiments);
   const planned = section.experiments.map((each) => edited(each, edit));
-  if (set.length > 0 && planned.every((each, i) => each === section.experiments[i])) {
+  const isIgnored = set.length > 0 && planned.every((each, i) => each === section.experiments[i]);
+  if (isIgnored) {
     // The edit may be wrong, and the program says that best.
     await execute(request.program, [
       'validate',
@@ -170,7 +171,8 @@ export async function pageOf(request) {
   const lines = readFileSync(path, 'utf8').split('\n');
   const isDesign = lines.includes('## Requirements');
   const question = isDesign ? lines[0].slice(2) : section.question || section.title;
-  const change = set.length > 0 ? `With ${set.join(' ')}. ` : '';
+  const change =
+    set.length > 0 ? `With ${set.join(' ')}${isIgnored ? ', which changes no row' : ''}. ` : '';
   const legend = differs ? "Values are the lesson's -> this run's." : '';
   const prose = (/** @type {number} */ from, /** @type {number} */ to) =>
     isAsStored ? writtenBlocks(lines.slice(from, to)) : [];

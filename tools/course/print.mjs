@@ -107,7 +107,10 @@ async function printLesson(request) {
   if (!existsSync(join(out, 'report.html'))) return 0;
   const lesson = {...page, id: page.id.replace(course, 'scenarios')};
   writeAll([
-    {path, text: `${JSON.stringify({...JSON.parse(readFileSync(path, 'utf8')), lesson}, null, 1)}\n`},
+    {
+      path,
+      text: `${JSON.stringify({...JSON.parse(readFileSync(path, 'utf8')), lesson}, null, 1)}\n`,
+    },
   ]);
   const drawn = call(program, ['report', out]);
   if (drawn === 0) console.log(`report ${join(out, 'report.html')}`);

@@ -143,8 +143,8 @@ class Pages(ProgramCase):
         self.assertIn("fell from", shown(f"{chain} --crash app/0,cdn/0@10s+10s --verbose")[0])
 
     def test_retries_multiply_a_surge(self):
-        screen, _ = shown("run nginx:on_error=next+app+postgres --change load=5x@3s+4s "
-                          "--duration 12s")
+        screen, _ = shown("run nginx:on_error=next,max_fails=0+app+postgres "
+                          "--change load=5x@3s+4s --duration 12s")
         self.assertRegex(screen, r"retries by nginx multiplied the load on app by [23]")
 
     def test_a_store_with_split_brain_is_not_safe_from_stale_reads(self):

@@ -249,7 +249,7 @@ expect 0 --expectations --program counted claims
 
 echo 'faultline run claims/one.json' >> claims/README.md
 expect 1 --check --program counted claims
-says 'README.md:2: no command of its section prints this table'
+says 'README.md:1: no command of this section prints its tables'
 sed -i '$s/$/ --lesson=shops/' claims/README.md
 expect 2 --check --program counted claims
 warns 'unknown section "shops"'

@@ -4,6 +4,7 @@
     tests/tools/course/print.py FAULTLINE
 """
 
+import csv
 import json
 import os
 import re
@@ -70,7 +71,7 @@ class Lesson(ProgramCase):
 
     def test_set_changes_the_named_file_and_its_report(self) -> None:
         text = self.output("run a.json --lesson --set /topology/within/latency=15ms --out o --open")
-        self.assertRegex(text, "a +10 ms -> 30 ms\n +b +10 ms\n")
+        self.assertRegex(text, "a +10 ms\n +b +10 ms\n +a, but \\S+latency=15ms +30 ms\n")
         self.assertNotIn("round trip", text)
         self.assertTrue(text.endswith("report o/report.html\n"), text)
         result = json.loads((self.folder / "o/result.json").read_text())
@@ -103,8 +104,51 @@ class Shipped(ProgramCase):
         self.assertTrue(text.endswith(f"report {report}"), text)
         self.assertIn("through-store", Path(report.strip()).read_text())
 
-    def test_a_load_that_the_table_would_override_is_refused(self) -> None:
-        self.assertIn("table sets", output("run", "scalability/one-server", "load=2x", status=2))
+    def test_a_load_that_the_rows_vary_adds_a_row(self) -> None:
+        text = output("run", "scalability/one-server", "load=100/s")
+        self.assertRegex(text, r"(?m)^  \S+, but \S+=100/s ")
+        self.assertNotIn("->", text)
+
+    def test_the_report_keeps_its_lesson_until_another_run_replaces_it(self) -> None:
+        def has_lesson() -> bool:
+            page = Path("o/report.html").read_text()
+            return all(each in page for each in ("When may a cache", "2085", 'id="lesson"'))
+
+        output("run", "cache/write-back", "--out", "o")
+        output("report", "o")
+        self.assertTrue(has_lesson())
+        output("run", "scenarios/cache/write-back.json", "--out", "o")
+        self.assertFalse(has_lesson())
+
+    def test_no_report_keeps_the_lesson(self) -> None:
+        self.assertIn("When may a", output("run", "cache/write-back", "--no-report", "--out", "o"))
+        self.assertTrue(Path("o/result.json").exists())
+        self.assertFalse(Path("o/report.html").exists())
+
+    def test_plot_draws_the_table(self) -> None:
+        output("plot", "cache/write-back", "--out", "a.svg")
+        self.assertRegex(Path("a.svg").read_text(), r'(?s)width="1920" height="1080".*>2085<')
+        output("plot", "cache/write-back", "--out", "a.csv")
+        self.assertIn('"5 s",2085,', Path("a.csv").read_text())
+
+    def test_a_week_is_in_the_order_in_which_its_lessons_lead_on(self) -> None:
+        first, second = re.findall("faultline (run .*)", output("lessons", "week", "1"))[:2]
+        self.assertTrue(output(*first.split()).endswith(f"Next: faultline {second}\n"))
+        self.assertIn("weeks 1 to", output("lessons", "week", "9", status=2))
+
+    def test_a_topic_that_is_not_simulated_is_declined(self) -> None:
+        self.assertIn("not simulated", output("lessons", "SQL", "injection", status=2))
+
+    def test_cards_have_three_fields_and_keep_text_as_text(self) -> None:
+        output("lessons", "--cards", "deck.txt")
+        lines = Path("deck.txt").read_text().splitlines()
+        cards = list(csv.reader((each for each in lines if each[0] != "#"), delimiter="\t"))
+        self.assertEqual({len(card) for card in cards}, {3})
+        self.assertEqual(len({front for front, _, _ in cards}), len(cards))
+        back = next(back for front, back, _ in cards if "sure to see the last write" in front)
+        self.assertRegex(back, r"R \+ W &gt; N.*19\.1 %.*faultline run quorum/overlap")
+        Path("mine.txt").write_text("notes")
+        self.assertIn("in the way", output("lessons", "--cards", "mine.txt", status=2))
 
     def test_a_file_of_the_user_wins(self) -> None:
         for path, word in (("cache/scan", "cache/scan"), ("cache/cold.json", "cache/cold"),

@@ -19,6 +19,8 @@ test('a term or a question finds its lesson', () => {
     ['cache/writeback', 'cache/write-back'],
     ['denormalization', 'storage/normalised'],
     ['unique ID generator', 'sharded/time-order'],
+    ['write-behind', 'cache/write-back'],
+    ['OAuth2', 'api_gateway/who-asks'],
     ['Design Dropbox', 'designs/file-storage'],
   ])
     assert.equal(search(entries, query).found[0]?.name, name, query);

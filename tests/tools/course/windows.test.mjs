@@ -8,7 +8,7 @@ const asOnWindows = String.raw`
   import {syncBuiltinESMExports} from 'node:module';
   import path from 'node:path';
   await import('./tools/lab/node_modules/jsonc-parser/lib/umd/main.js');
-  for (const name of ['existsSync', 'readdirSync', 'readFileSync', 'statSync']) {
+  for (const name of ['existsSync', 'readdirSync', 'readFileSync', 'realpathSync', 'statSync']) {
     const call = fs[name];
     fs[name] = (file, ...rest) => call(file.replaceAll?.('\\', '/') ?? file, ...rest);
   }

@@ -112,8 +112,25 @@ describe('in the browser', () => {
     await page.getByRole('searchbox').fill('PACELC');
     assert.match(await page.getByLabel('Glossary').innerText(), /^PACELC: /);
     assert.match(await page.locator('.gallery-card').first().innerText(), /^PACELC/);
+    await page.getByRole('searchbox').fill('how to stop SQL injection');
+    assert.match(await page.getByLabel('Glossary').innerText(), /not simulated/);
     await page.getByRole('searchbox').fill('gifford');
     await page.locator(`[data-id="${id}"]`).click();
+  });
+
+  it('a lesson asks for a prediction, remembers it, and opens on its chart', async () => {
+    assert.equal(await page.locator('.cases').count(), 0);
+    await click(cases[1].label);
+    assert.match(await page.locator('.prediction [role=status]').innerText(), /^Not quite/);
+    assert.equal(await page.locator('.prediction .good').innerText(), cases[0].label);
+    await click('Run it');
+    await done();
+    await page.locator('.lesson-figure text', {hasText: printed(0)[0]}).waitFor();
+    await page.locator('.canvas text', {hasText: 'stale reads'}).waitFor({state: 'attached'});
+    const {done: outcomes} = JSON.parse(
+      await page.evaluate('localStorage["faultline.predictions"]'),
+    );
+    assert.deepEqual(outcomes, {[id]: 'wrong'});
   });
 
   it("an entry's run gives the lesson's values, and its button those of R = W = 2", async () => {

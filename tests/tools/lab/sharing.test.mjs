@@ -178,6 +178,7 @@ test('a lesson runs at 390 px, and its link gives the same numbers in a fresh pr
   await page.setViewportSize({width: 390, height: 844});
   await click('Gallery');
   await page.locator('[data-id="quorum#r--w--n"]').first().click();
+  await click('Skip');
   await done();
   const printed = await results();
   for (const name of ['Read from two replicas', 'Notes and controls']) {

@@ -48,7 +48,7 @@ function Status() {
 
 const Lab = () => html`
   <${state.file.value ? Screen : Gallery} />
-  ${asked.value && html`<${Prediction} ...${asked.value} />`}
+  ${asked.value && html`<${Prediction} section=${asked.value} />`}
   <${Status} />`;
 
 /** @param {KeyboardEvent} event */

@@ -19,6 +19,10 @@ const numbersOf = (points) => points.flatMap(({number}) => (number === null ? []
 const wrapping = (labels, width) =>
   `(${JSON.stringify(Object.fromEntries(labels.map((l) => [l, wrapped(l, width)])))})[datum.value]`;
 
+/** @type {(plot: Chart, points: Point[]) => string[] | null} The first panel of bars has it. */
+const cornerOf = ({mark, corner, panels}, points) =>
+  mark === 'bar' && corner && points === panels[0] ? wrapped(corner, 22) : null;
+
 /**
  * Horizontal bars with their values. A logarithmic scale has no zero to start from, so it has dots.
  * @param {Chart} plot
@@ -46,7 +50,7 @@ function barPanel(plot, points, size) {
   };
   const mark = plot.log ? {type: 'circle', size: 110, opacity: 1} : {type: 'bar'};
   const labelled = {labelExpr: wrapping(labels, 30), labelLimit: 260, labelFontSize: 12};
-  const corner = first && plot.corner ? wrapped(plot.corner, 22) : null;
+  const corner = cornerOf(plot, points);
   // The table's corner stands above the labels.
   const heading = {
     title: corner,
@@ -143,8 +147,11 @@ export function lessonSpec(plot, size = {width: 640}) {
       heading.filter(Boolean).join(' '),
       (size.width * 72) / 640 / plot.panels.length,
     );
+    // Vega would put the heading above the corner.
+    const lines = cornerOf(plot, points)?.length;
+    const offset = lines ? 1 - 14 * lines : 6;
     return {
-      title: {text, fontSize: 12, fontWeight: 400, offset: 6, frame: 'group'},
+      title: {text, fontSize: 12, fontWeight: 400, offset, frame: 'group'},
       ...(plot.mark === 'bar' ? barPanel : linePanel)(plot, points, size),
     };
   });

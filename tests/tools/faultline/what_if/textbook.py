@@ -124,8 +124,8 @@ class Textbook(ProgramCase):
     def test_failures_last_until_health_checks_notice(self):
         screen = Screen("compare lb:check_every=1s+app lb:check_every=5s+app --pause app/0@10s+20s")
         for every, served in zip([1, 5], screen["availability"]):
-            # Three checks are refused. Until then a third of the requests fail.
-            self.assertTrue(2 * every <= 3 * 20 * (1 - served) <= 3 * every, served)
+            # Three checks time out after 1 s each. Until then a third of the requests fail.
+            self.assertTrue(2 * every + 1 <= 3 * 20 * (1 - served) <= 3 * every + 3, served)
         self.assertIn("(check_every)", screen.text)
 
     def test_a_crash_takes_a_large_server_or_a_quarter(self):

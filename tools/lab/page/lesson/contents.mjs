@@ -4,15 +4,13 @@ import {html} from 'htm/preact';
 import {refusalOf, search as rank, stemsOf} from '../../../course/search.mjs';
 import {openScenario} from '../panels/gallery.mjs';
 import {openFile} from '../state.mjs';
-import {allSections, course, openSection} from './entry.mjs';
+import {allSections, course} from './entry.mjs';
 import {withCode} from './notes.mjs';
-import {predictThen, progress} from './prediction.mjs';
+import {progress, study} from './prediction.mjs';
 
 /** @typedef {import('./entry.mjs').Section} Section */
 
 const maxMatches = 8;
-
-const study = (/** @type {Section} */ section) => predictThen(section, () => openSection(section));
 
 const titleOf = (/** @type {Section} */ {id, title}) =>
   progress.value.done?.[id] ? `✓ ${title}` : title;

@@ -4,6 +4,7 @@ import {html} from 'htm/preact';
 
 import {predictionOf} from '../../../course/experiment.mjs';
 import {tryStorage} from '../storage.mjs';
+import {openSection} from './entry.mjs';
 
 /** @typedef {import('./entry.mjs').Section} Section */
 
@@ -21,15 +22,15 @@ effect(() => {
   tryStorage(() => localStorage.setItem(storageKey, json));
 });
 
-/** The lesson that waits for a prediction, and what opens it afterwards. */
-export const asked = signal(/** @type {{section: Section, open: () => unknown} | null} */ (null));
+/** This lesson waits for a prediction. */
+export const asked = signal(/** @type {Section | null} */ (null));
 
-/** @type {(section: Section, open: () => unknown) => unknown} Asks once for each lesson. */
-export function predictThen(section, open) {
+/** Opens a lesson, and asks for a prediction before the first time. @param {Section} section */
+export function study(section) {
   const {asksFirst, done} = progress.value;
   const [first] = section.experiments;
-  if (!asksFirst || done?.[section.id] || !first || !predictionOf(first)) return open();
-  return (asked.value = {section, open});
+  if (asksFirst && !done?.[section.id] && first && predictionOf(first)) asked.value = section;
+  else openSection(section);
 }
 
 const toggleAsking = () =>
@@ -43,8 +44,8 @@ export const PredictionSwitch = () => html`<label class="asks-first">
     onChange=${toggleAsking} />
   Predict first</label>`;
 
-/** @param {{section: Section, open: () => unknown}} props */
-export function Prediction({section, open}) {
+/** @param {{section: Section}} props */
+export function Prediction({section}) {
   const guess = useSignal('');
   const {
     question = '',
@@ -61,7 +62,7 @@ export function Prediction({section, open}) {
   const proceed = () => {
     if (!guess.value) record('skipped');
     asked.value = null;
-    open();
+    openSection(section);
   };
   const toneOf = (/** @type {string} */ choice) =>
     guess.value && (right.includes(choice) ? 'good' : choice === guess.value ? 'bad' : '');

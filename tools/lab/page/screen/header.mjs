@@ -2,7 +2,8 @@
 import {html} from 'htm/preact';
 
 import {exportReport, isStatic} from '../api.mjs';
-import {allSections, openSection} from '../lesson/entry.mjs';
+import {allSections} from '../lesson/entry.mjs';
+import {study} from '../lesson/prediction.mjs';
 import * as state from '../state.mjs';
 import {Menu} from './menu.mjs';
 import {download, save} from './saving.mjs';
@@ -118,7 +119,7 @@ function LessonButtons({section}) {
   };
   return html`
     <button aria-pressed=${!state.isFocused.value} onClick=${toggle}>Notes and controls</button>
-    ${next && html`<button title=${next.title} onClick=${() => openSection(next)}>Next</button>`}`;
+    ${next && html`<button title=${next.title} onClick=${() => study(next)}>Next</button>`}`;
 }
 
 export function Header() {
