@@ -12,6 +12,7 @@ bool heeds_weights(RuleKind kind) {
     case RuleKind::smooth_weighted_round_robin:
     case RuleKind::random:
     case RuleKind::random_choices:
+    case RuleKind::independent_choices:
     case RuleKind::least_requests:
       return true;
     default:
@@ -35,6 +36,8 @@ std::unique_ptr<Rule> make_rule(const RuleSettings& settings, std::uint32_t serv
       return std::make_unique<Random>(settings.heaviest);
     case RuleKind::random_choices:
       return std::make_unique<RandomChoices>(settings.choices);
+    case RuleKind::independent_choices:
+      return std::make_unique<RandomChoices>(settings.choices, true);
     case RuleKind::least_requests:
       return std::make_unique<LeastRequests>();
     case RuleKind::least_response_time:

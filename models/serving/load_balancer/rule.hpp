@@ -63,6 +63,7 @@ enum class RuleKind : std::uint8_t {
   smooth_weighted_round_robin,
   random,
   random_choices,
+  independent_choices,
   least_requests,
   least_response_time,
   hash,
