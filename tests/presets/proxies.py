@@ -111,11 +111,11 @@ class Proxies(unittest.TestCase):
         self.assertIn("redispatch", run.screen)
 
     def test_requests_that_wait_to_retry_make_a_dead_server_look_busy(self):
-        # HAProxy 2.6 served these shares without checks, with one of three servers dead.
-        for rule, share in ("roundrobin", 0.667), ("random", 0.832), ("leastconn", 0.99):
+        # One of three servers is dead. Two random draws both hit it for 1/9 of the requests.
+        for rule, share in ("roundrobin", 0.667), ("random", 8 / 9), ("leastconn", 0.99):
             run = Run(f"haproxy:check_every=1000s,balance={rule}+app:work=20ms", "--load", "100/s",
                       "--crash", "app/0@1s+20s", "--duration", "21s")
-            self.assertAlmostEqual(run.served(1, 21), share, delta=0.06, msg=rule)
+            self.assertAlmostEqual(run.served(1, 21), share, delta=0.025, msg=rule)
 
     def test_an_alb_tries_no_other_target(self):
         self.assertAlmostEqual(

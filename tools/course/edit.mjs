@@ -18,7 +18,7 @@ const unconnected = 1000;
 
 const pointerOf = (/** @type {string} */ assignment) => assignment.split('=')[0];
 
-/** @type {(assignment: string) => [string, string]} Its service or workload, and the rest. */
+/** @type {(assignment: string) => [string, string]} Splits off its service or workload. */
 function ownerAndKey(assignment) {
   const [, owner = '', key] =
     /^(?:\/(?:services|workloads)\/([^/]+))?\/?(.*)/.exec(pointerOf(assignment)) ?? [];
@@ -97,8 +97,11 @@ function labelWith(label, set) {
  * @type {(label: string, contact: Contact | null) => boolean}
  */
 const isStatedBy = (label, contact) =>
-  [...(contact?.values.matchAll(/(?<=,"?)[\d.]+/g) ?? [])].some(([number]) =>
-    label.match(/(?<![\w.])\d+(?:[,.]\d+)*/g)?.some((each) => each.replaceAll(',', '') === number),
+  [...(contact?.values.replace(/"seed",\d+/, '').matchAll(/(?<=,"?)[\d.]+/g) ?? [])].some(
+    ([number]) =>
+      label
+        .match(/(?<![\w.])\d+(?:[,.]\d+)*/g)
+        ?.some((each) => each.replaceAll(',', '') === number),
   );
 
 /** @type {(experiment: Experiment, edit: Edit) => Experiment} It simulates nothing. */

@@ -152,15 +152,8 @@ export async function pageOf(request) {
   if (option) throw new InputError(`${path}: a table cannot use ${option} (remove it)`);
   const edit = await editOf(request, section.experiments);
   const planned = section.experiments.map((each) => edited(each, edit));
-  const isIgnored = set.length > 0 && planned.every((each, i) => each === section.experiments[i]);
-  if (isIgnored) {
-    // The edit may be wrong, and the program says that best.
-    await execute(request.program, [
-      'validate',
-      files[0],
-      ...set.flatMap((each) => ['--set', each]),
-    ]);
-  }
+  const isIgnored =
+    set.length > 0 && runsIn(section.experiments).every(([file]) => edit(file).length === 0);
   const experiments = await simulated(request, planned);
   const differs = experiments.some(({cases}) =>
     cases.some(({cells}) => cells.some(({was}) => was)),
@@ -172,7 +165,9 @@ export async function pageOf(request) {
   const isDesign = lines.includes('## Requirements');
   const question = isDesign ? lines[0].slice(2) : section.question || section.title;
   const change =
-    set.length > 0 ? `With ${set.join(' ')}${isIgnored ? ', which changes no row' : ''}. ` : '';
+    set.length > 0
+      ? `With ${set.join(' ')}${isIgnored ? ', as the scenario has it already' : ''}. `
+      : '';
   const legend = differs ? "Values are the lesson's -> this run's." : '';
   const prose = (/** @type {number} */ from, /** @type {number} */ to) =>
     isAsStored ? writtenBlocks(lines.slice(from, to)) : [];

@@ -11,7 +11,7 @@ import {InputError} from './errors.mjs';
 import {runsIn} from './experiment.mjs';
 import {pageOf} from './lesson.mjs';
 import {commandLine} from './portable.mjs';
-import {nextEntry} from './study_path.mjs';
+import {successors} from './study_path.mjs';
 import {screenWidth, wrap} from './words.mjs';
 
 /**
@@ -49,7 +49,7 @@ function layOut(rows, isText = false) {
 function screenOf({id, question, answer, blocks, others}, course) {
   const next =
     id.startsWith(`${course}/`) &&
-    nextEntry(course, readEntries(course), id.slice(course.length + 1));
+    successors(course, readEntries(course))(id.slice(course.length + 1));
   return [
     ...[question, answer].flatMap((text) => (text ? wrap(text) : [])),
     ...blocks.flatMap(({text = '', rows, chart}) => [
@@ -63,7 +63,10 @@ function screenOf({id, question, answer, blocks, others}, course) {
   ];
 }
 
-/** @type {(program: string, words: string[], output?: 'ignore' | 'inherit') => number} Its status. */
+/**
+ * Runs the program, and returns its exit status.
+ * @type {(program: string, words: string[], output?: 'ignore' | 'inherit') => number}
+ */
 function call(program, words, output = 'ignore') {
   const {status, signal} = spawnSync(...commandLine(program, words), {
     stdio: ['ignore', output, 'inherit'],
@@ -87,8 +90,13 @@ async function printLesson(request) {
   if (!needsTable && !hasTable(files[0])) return call(program, plainCommand(request), 'inherit');
   const {page, experiments, edit} = await pageOf(request);
   console.log(screenOf(page, course).join('\n'));
-  // With --no-report, the files and the status are those of the scenario as it was named.
-  if (!draws && (out || !needsTable)) return call(program, plainCommand(request));
+  if (!draws) {
+    // With --no-report, the files and the status are those of the scenario as it was named.
+    const command = plainCommand({...request, set: edit(files[0]).length > 0 ? set : []});
+    const status = call(program, command);
+    if (status === 1) console.log(`UNMET expectations: faultline run ${files[0]} lists them`);
+    return status;
+  }
   if (!out) return 0;
 
   const runs = runsIn(experiments);

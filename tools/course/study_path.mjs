@@ -44,17 +44,20 @@ export function entriesOfWeek({topics}, entries) {
 /**
  * A lesson of the study path leads to the next one. Any other leads on through its page, and then
  * back to the path.
- * @type {(course: string, entries: Entry[], id: string) => Entry | undefined}
+ * @type {(course: string, entries: Entry[]) => (id: string) => Entry | undefined}
  */
-export function nextEntry(course, entries, id) {
+export function successors(course, entries) {
   const path = firstOfEach(
     readWeeks(course).flatMap((week) => entriesOfWeek(week, entries)),
     'id',
   );
   const all = firstOfEach(entries, 'id');
-  const after = (/** @type {Entry[]} */ list) => list[list.findIndex((each) => each.id === id) + 1];
-  if (path.some((each) => each.id === id)) return after(path);
-  const folder = id.split('#')[0];
-  const last = path.findLastIndex((each) => each.folder === folder);
-  return after(all)?.folder === folder || last < 0 ? after(all) : path[last + 1];
+  return (id) => {
+    const after = (/** @type {Entry[]} */ list) =>
+      list[list.findIndex((each) => each.id === id) + 1];
+    if (path.some((each) => each.id === id)) return after(path);
+    const folder = id.split('#')[0];
+    const last = path.findLastIndex((each) => each.folder === folder);
+    return after(all)?.folder === folder || last < 0 ? after(all) : path[last + 1];
+  };
 }

@@ -385,7 +385,8 @@ int parse_and_run(int argc, char** argv) {
   lessons->add_option("WORDS", topic, "a term, a question, or a topic of the study path");
   std::string cards;
   lessons->add_option("--cards", cards, "write the lessons as flashcards that Anki imports")
-      ->type_name("FILE");
+      ->type_name("FILE")
+      ->check([](const std::string& name) { return name.empty() ? "needs a file name" : ""; });
   lessons->footer(
       "example: faultline lessons week 1\n"
       "example: faultline lessons thundering herd\n"

@@ -44,15 +44,16 @@ class Random final : public Rule {
 /// The best of `count` different ones at random: that of the least `cost`, the first drawn of
 /// equals. With `may_repeat` the draws are independent. Precondition: count <= most_choices.
 template <class Cost>
-ServerNumber best_of_some(const Choice& choice, std::uint32_t count, Cost cost, bool may_repeat = false) {
+ServerNumber best_of_some(const Choice& choice, std::uint32_t count, Cost cost,
+                          bool may_repeat = false) {
   std::array<ServerNumber, most_choices> drawn{};
   count = static_cast<std::uint32_t>(std::min<std::size_t>(count, choice.among.size()));
   ServerNumber best = 0;
   double least = std::numeric_limits<double>::infinity();
   for (std::uint32_t i = 0; i < count;) {
     const ServerNumber server = choice.among[to_size(choice.random.below(choice.among.size()))];
-    if (!may_repeat && std::find(drawn.begin(), drawn.begin() + static_cast<std::ptrdiff_t>(i), server) !=
-        drawn.begin() + static_cast<std::ptrdiff_t>(i))
+    if (!may_repeat && std::find(drawn.begin(), drawn.begin() + static_cast<std::ptrdiff_t>(i),
+                                 server) != drawn.begin() + static_cast<std::ptrdiff_t>(i))
       continue;
     drawn[i++] = server;
     const double price = cost(server);
@@ -67,11 +68,13 @@ ServerNumber best_of_some(const Choice& choice, std::uint32_t count, Cost cost, 
 /// The less busy of two, or of d, at random.
 class RandomChoices final : public Rule {
  public:
-  explicit RandomChoices(std::uint32_t choices, bool may_repeat = false) : choices_(choices), may_repeat_(may_repeat) {}
+  explicit RandomChoices(std::uint32_t choices, bool may_repeat = false)
+      : choices_(choices), may_repeat_(may_repeat) {}
 
   ServerNumber choose(const Choice& choice) override {
-    return best_of_some(choice, choices_,
-                        [&](ServerNumber server) { return choice.load_with_one_more(server); }, may_repeat_);
+    return best_of_some(
+        choice, choices_, [&](ServerNumber server) { return choice.load_with_one_more(server); },
+        may_repeat_);
   }
 
  private:

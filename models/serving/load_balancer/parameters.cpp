@@ -32,7 +32,7 @@ const ParameterTable<Parameters>& LoadBalancer::parameters() {
               {"random_choices", RuleKind::random_choices,
                "power of two choices: the less busy of `choices` random servers"},
               {"independent_choices", RuleKind::independent_choices,
- "the same, but a server may be drawn twice (HAProxy's default)"},
+               "the same, but a server may be drawn twice (HAProxy's default)"},
               {"least_requests", RuleKind::least_requests,
                "the server with the fewest requests in flight, or the fewest connections on layer "
                "4 (nginx: least_conn)"},

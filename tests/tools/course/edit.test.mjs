@@ -71,6 +71,13 @@ test('a varied setting adds a row, which equals the row that has those settings'
   }
 });
 
+test('another seed changes all rows, although a label has the number of the old one', () => {
+  const [table] = sections.find(({id}) => id === 'cache#write-through-vs-write-back').experiments;
+  const {cases} = edited(table, () => ['/seed=7']);
+  assert.equal(cases.length, table.cases.length);
+  assert.ok(runsIn([{cases}]).every((run) => run.includes('/seed=7')));
+});
+
 test('suggested changes run', async () => {
   const step = process.env.FAULTLINE_ALL ? 1 : 60;
   for (const {section, run, set} of changes.filter((_, i) => i % step === 1 % step)) {

@@ -11,7 +11,8 @@ bool asks_for_lesson(const CLI::App& command, const RunOptions& options);
 /// `command` is `run` or `compare`, parsed. Returns the exit status, or throws BadInput.
 int lesson_command(const CLI::App& command, const RunOptions& options);
 
-/// `plot LESSON`. `sections` has the values of --lesson, and `figure` a "size" and a "title".
+/// Draws a lesson's chart for `plot`. `sections` has the values of --lesson, and print.mjs
+/// describes `figure`.
 int draw_lesson(const RunOptions& options, const std::vector<std::string>& sections,
                 const Json& figure);
 

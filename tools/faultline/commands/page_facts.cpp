@@ -54,7 +54,7 @@ PageFacts::Box box_of(const summary::Summary& run, const summary::Service& servi
   PageFacts::Box box;
   std::vector<std::string> metrics = paths_of_view("box");
   for (const summary::MetricStyle& each : service.metrics) {
-    if (each.headline) metrics.push_back(each.name);
+    if (each.headline && each.type != "counter") metrics.push_back(each.name);
   }
   const auto own = std::ranges::find_if(
       metrics, [&](const std::string& each) { return service.all().numbers(each) > 0; });

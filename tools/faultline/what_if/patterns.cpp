@@ -70,7 +70,6 @@ Json pattern_assignments(const std::string& typed, const Json& written, const Sc
       colon == std::string::npos ? member_at(general, {"value"}) : Json(typed.substr(colon + 1));
   if (general.contains("note")) warn_once(general["note"]);
   Json all = Json::object();
-
   const auto assign = [&](const std::string& object, const Json& values) {
     for (const auto& [path, each] : values.items()) all[object + "/" + path] = each;
   };

@@ -231,6 +231,8 @@ void Question::set_pattern(const Edit& option) {
       pattern_assignments(option.value, document_.root(), read(), !is(Line::Source::file));
   for (const auto& [pointer, value] : edits.items()) {
     const Json::json_pointer place(pointer);
+    if (place.back() == "mix" && line_.find("writes") != nullptr)
+      throw BadValue("decides what its clients write (remove --writes)");
     // These are defaults, which later settings replace without a contradiction.
     if (value.is_null()) {
       document_.erase(place.parent_pointer().to_string(), place.back());

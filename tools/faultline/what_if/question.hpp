@@ -68,9 +68,9 @@ class Question {
   double timer_ = 0;
   double end_ = 0;  ///< of the recovery from the last fault, in seconds
   std::string applying_;
-  std::map<std::string, std::string>
-      options_;  ///< that set them, by JSON pointer
-                 /// The option of a pattern is stored under each JSON pointer that it has set.
+  std::map<std::string, std::string> options_;  ///< that set them, by JSON pointer
+
+  /// The option of a pattern is stored under each JSON pointer that it has set.
   std::map<std::string, std::string> pattern_defaults_;
   std::map<std::string, bool> translated_;  ///< pointers that real settings have set: by a switch?
   std::vector<std::string> assumptions_;

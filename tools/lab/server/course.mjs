@@ -4,6 +4,7 @@ import {join} from 'node:path';
 
 import {readDeclined, readEntries} from '../../course/entries.mjs';
 import {readSections, unlinked} from '../../course/sections.mjs';
+import {successors} from '../../course/study_path.mjs';
 import {messageOf} from './errors.mjs';
 import {data} from './gallery.mjs';
 
@@ -31,6 +32,8 @@ export function readCourse(course = join(data, 'scenarios')) {
   const folders = new Set(linksIn(index).map((link) => link.split('#')[0]));
   // These have cards of their own.
   for (const folder of ['designs', 'incidents']) folders.delete(folder);
+  const entries = attempt(() => readEntries(course)) ?? [];
+  const nextOf = attempt(() => successors(course, entries));
   return {
     start: start.split(/^\d+\. /m).slice(1).map((item) => ({
       topic: unlinked(item.split(':')[0]),
@@ -50,7 +53,7 @@ export function readCourse(course = join(data, 'scenarios')) {
         meaning: unlinked(meaning),
       }),
     ),
-    entries: attempt(() => readEntries(course)) ?? [],
+    entries: entries.map((entry) => ({...entry, next: nextOf?.(entry.id)?.id})),
     declined: attempt(() => readDeclined(course)) ?? [],
     problems: [...problems],
   };

@@ -297,6 +297,10 @@ const readout = (markup, name, value, behind = () => '') => ({
     markup.element('text', {class: 'end', x: padding + width - 1, y: y + 9, text: value}),
 });
 
+/** @type {(name: string, letters: number) => string} Of a long name, the last noun stays. */
+const brief = (name, letters) =>
+  shortened(name.length > letters ? name.replace(/ mean$/, '').replace(/.* /, '') : name, letters);
+
 /** @type {(markup: Markup, box: ServiceBox) => Line[]} */
 function sceneGauges(markup, {name}) {
   /** @type {(read: (load: Load) => string | number, otherwise: string | number) => Value} */
@@ -322,8 +326,7 @@ function sceneGauges(markup, {name}) {
   // Each slot is a doubling, so that queues compare across services and runs.
   const filled = (/** @type {Load} */ {queue}) =>
     Math.ceil(Math.log2(1 + Math.round(queue))) / queueSlots;
-  const noun = (/** @type {Load} */ {resource}) =>
-    shortened(resource.length > 13 ? (resource.split(' ').at(-1) ?? '') : resource, 13);
+  const noun = (/** @type {Load} */ {resource}) => brief(resource, 13);
   /** The service's own metric takes the place of a queue that is empty. @param {View} view */
   const own = (view) => {
     const {queue = 0, lags = false} = view.loads.get(name) ?? {};
@@ -343,7 +346,7 @@ function sceneGauges(markup, {name}) {
     ),
     readout(
       markup,
-      (view) => shortened(own(view)?.title ?? (view.loads.get(name)?.lags ? 'lag' : 'queue'), 11),
+      (view) => brief(own(view)?.title ?? (view.loads.get(name)?.lags ? 'lag' : 'queue'), 12),
       (view) => own(view)?.text ?? queueText(view.loads.get(name)),
       bar(filled, (load) => 0.3 + filled(load), queueSlots),
     ),
@@ -371,7 +374,7 @@ function tagOf({isScene}, box, view) {
   if (box.kind === 'service') {
     const {tags, elections, loads} = view;
     const tag = tags?.get(box.name) ?? elections?.news.get(box.name) ?? loads.get(box.name)?.tag;
-    return tag || shortened(view.harm?.(box.name) ?? '', 16);
+    return tag || shortened(view.harm?.(box.name) ?? '', 17);
   }
   const outage = isScene ? worstOf(box, view.outage) : null;
   return outage === null ? '' : `outage ${outage.toFixed(outage < 100 ? 1 : 0)} s`;

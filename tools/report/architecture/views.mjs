@@ -44,8 +44,8 @@ import {faultsText, faultText, isPlanned, momentText, phaseText} from './text.mj
  * @property {Map<string, string>} [tags]  By service: a warning, in place of the tag of its load.
  * @property {(workload: string) => number | null} [p99]
  * @property {(workload: string) => number | null} [outage]  Its length; at a moment, so far.
- * @property {(service: string) => {title: string, text: string} | null} [metric]  The service's own.
- * @property {(service: string) => string} [harm]  The worst that it has done so far, or nothing.
+ * @property {(service: string) => {title: string, text: string} | null} [metric]
+ * @property {(service: string) => string} [harm]  It names the worst harm so far, if there is one.
  * @property {Set<string>} leaders
  * @property {import('./elections.mjs').Elections} [elections]
  * @property {Map<string, import('./faults.mjs').Condition>} conditions
@@ -248,8 +248,8 @@ export class Views {
         return {title, text: metricText({metrics: {[metric]: {unit}}}, metric, value)};
       },
       harm: (service) => {
-        const {harm = '', harm_from: from = 0} = this.facts?.boxes?.[service] ?? {};
-        return from <= time ? harm : '';
+        const {harm = '', harm_from: from} = this.facts?.boxes?.[service] ?? {};
+        return (from ?? this.faults[0]?.from ?? 0) <= time ? harm : '';
       },
       leaders,
       elections: electionsAt(this.architecture, past, leaders, time),

@@ -159,6 +159,9 @@ class OtherChapters(unittest.TestCase):
         self.assertEqual(
             Run("cassandra --pattern deletes --crash db/0@10s+5s").db["resurrected"], 0
         )
+        self.assertIn(
+            "remove --writes", call("run postgres --pattern transfer --writes 50%").stderr
+        )
         self.assertEqual(call("run riak --pattern deletes").returncode, 2)
 
     def test_a_row_returns_only_if_a_replica_misses_its_tombstone(self):

@@ -17,7 +17,7 @@ struct PlotOptions {
   std::string series;
   std::vector<std::string> y;
   std::vector<std::string> cdf;
-  std::vector<std::string> lesson;  ///< It has the values of --lesson.
+  std::vector<std::string> lesson;  ///< The sections are named by --lesson.
   std::string show;
   std::string of;
   std::string phase;

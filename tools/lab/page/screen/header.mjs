@@ -2,7 +2,7 @@
 import {html} from 'htm/preact';
 
 import {exportReport, isStatic} from '../api.mjs';
-import {allSections} from '../lesson/entry.mjs';
+import {allSections, course} from '../lesson/entry.mjs';
 import {study} from '../lesson/prediction.mjs';
 import * as state from '../state.mjs';
 import {Menu} from './menu.mjs';
@@ -112,7 +112,8 @@ function Tools() {
 /** @param {{section: import('../lesson/entry.mjs').Section}} props */
 function LessonButtons({section}) {
   const all = allSections();
-  const next = all[all.indexOf(section) + 1];
+  const {next: id} = course.value.entries.find((each) => each.id === section.id) ?? {};
+  const next = all.find((each) => each.id === id) ?? all[all.indexOf(section) + 1];
   const toggle = () => {
     state.wantsControls.value = state.isFocused.value;
     state.tab.value = 'Lesson';
