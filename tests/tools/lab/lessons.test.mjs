@@ -264,20 +264,20 @@ describe('in the browser', () => {
   const drawn = () => page.locator('.canvas .name').allTextContents();
   const labels = () => page.locator('.row-label').allInnerTexts();
 
-  it('two of ten balancers are drawn, and a click on a row or a node chooses one', async () => {
+  it('one of ten balancers is drawn, and a click on a row or a node chooses one', async () => {
     await visit('load_balancer#load-balancing-algorithms');
-    assert.deepEqual(await labels(), ['round robin', 'least requests']);
+    assert.deepEqual(await labels(), ['round robin']);
     await assertFits(page, 'balancers', [720]);
     await page.locator('.cases tr', {hasText: 'Maglev'}).locator('td').last().click();
-    assert.deepEqual(await drawn(), ['round robin', 'app 1', 'round robin', 'Maglev', 'app 10', 'maglev']);
-    assert.equal(await page.locator('.cases').getByText('below').count(), 2);
-    await page.getByLabel('node app 1/0').click();
-    assert.deepEqual(await labels(), ['round robin']);
+    assert.deepEqual(await drawn(), ['Maglev', 'app 10', 'maglev']);
+    assert.equal(await page.locator('.cases').getByText('below').count(), 1);
+    await page.getByLabel('node app 10/0').click();
+    assert.deepEqual(await labels(), ['Maglev']);
   });
 
   it("a workload has its row's label, and a button brings up the row that it changes", async () => {
     await visit('cache#write-through-vs-write-back');
-    assert.deepEqual(await drawn(), ['write-through', 'through', 'through-store', '1 s', 'back', 'back-store']);
+    assert.deepEqual(await drawn(), ['write-through', 'through', 'through-store']);
     assert.doesNotMatch(await page.locator('.stage').innerText(), /safely|quickly/);
     await click('Notes and controls');
     await click(/Allow only 50/);

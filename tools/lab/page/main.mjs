@@ -7,6 +7,7 @@ import {Board} from './lesson/board.mjs';
 import {course} from './lesson/entry.mjs';
 import {Figure} from './lesson/figure.mjs';
 import {Suggestions} from './lesson/notes.mjs';
+import {roomForFigure, wantsFigure} from './lesson/panes.mjs';
 import {asked, Prediction} from './lesson/prediction.mjs';
 import {Dialogs} from './panels/dialogs.mjs';
 import {Gallery} from './panels/gallery.mjs';
@@ -21,15 +22,22 @@ import {Stage} from './screen/stage.mjs';
 import {Timeline, togglePlaying} from './screen/timeline.mjs';
 import * as state from './state.mjs';
 
+/** The share of the width that the lesson's chart has. */
+function figureShare() {
+  if (!state.isFocused.value || !state.lesson.value?.section.experiments[0]) return 0;
+  return roomForFigure.value || (wantsFigure.value ? 0.44 : 0);
+}
+
 const Screen = () => html`
-  <div class="screen ${state.isFocused.value ? 'focused' : ''}">
+  <div class="screen ${state.isFocused.value ? 'focused' : ''}"
+    style=${{'--figure': `${100 * figureShare()}%`}}>
     <${Header} />
     ${state.lesson.value
       ? html`<${Board} section=${state.lesson.value.section} />`
       : html`<section class="scoreboard" aria-label="Load and results">
           <${LoadSlider} /><${Metrics} />
         </section>`}
-    ${state.isFocused.value && state.lesson.value?.section.experiments[0] &&
+    ${figureShare() > 0 && state.lesson.value &&
     html`<${Figure} key=${state.lesson.value.section.id} section=${state.lesson.value.section} />`}
     <${Stage} />
     <section class="history" aria-label="Timeline and charts">

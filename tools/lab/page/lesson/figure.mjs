@@ -7,6 +7,7 @@ import {lessonSpec} from '../../../report/charts/lesson.mjs';
 import {Chart} from '../panels/chart.mjs';
 import {isEdited} from '../state.mjs';
 import {rowsOf} from './board.mjs';
+import {roomForFigure} from './panes.mjs';
 
 /** @typedef {import('./entry.mjs').Section} Section */
 
@@ -28,7 +29,7 @@ export function Figure({section}) {
   if (chart.title === answer) chart.title = '';
   const specIn = (/** @type {number} */ width, /** @type {number} */ height) =>
     lessonSpec(chart, {
-      width: width - 50,
+      width: Math.max(460, width - 50),
       height: Math.max(120, height - (chart.title ? 130 : 90)),
     });
   return html`<section class="lesson-figure" aria-label="The lesson's chart">
@@ -39,6 +40,6 @@ export function Figure({section}) {
         onClick=${() => (chosen.value = i)}>Experiment ${i + 1}</button>`,
       )}</div>`
     }
-    <${Chart} key=${JSON.stringify(chart)} specIn=${specIn} />
+    <${Chart} key=${JSON.stringify([chart, roomForFigure.value])} specIn=${specIn} />
   </section>`;
 }

@@ -1,11 +1,11 @@
-// Which rows of a lesson's table are on the stage: the chosen one, and another if both fit.
-import {computed} from '@preact/signals';
+// Which rows of a lesson's table are on the stage, and how much room they leave for its chart.
+import {computed, signal} from '@preact/signals';
 
 import {fitsIn} from '../../../report/architecture/live.mjs';
 import {palette} from '../../../report/theme.mjs';
 import {same} from '../editor/text.mjs';
 import {mechanismView} from '../mechanisms/index.mjs';
-import {isFocused, lanes, variants} from '../state.mjs';
+import {lanes, variants} from '../state.mjs';
 import {chosenRows, rowsIn} from './entry.mjs';
 
 /**
@@ -13,38 +13,58 @@ import {chosenRows, rowsIn} from './entry.mjs';
  *   One diagram, and the rows whose system it shows.
  */
 
-/** The room of each of two diagrams beside the chart, in a window of 1280 x 720. */
-const halfStage = {width: 335, height: 360};
-
 export const colorOf = (/** @type {number} */ row) => palette[row % palette.length];
 
 /** @type {(lane: import('../lane.mjs').Lane) => Pane[]} */
-function panesOf({slot, run, finished}) {
+function panesOf({slot}) {
   const rows = rowsIn(slot);
   const labels = Object.fromEntries(
     rows
       .filter((a) => a.workload && rows.every((b) => a === b || a.workload !== b.workload))
       .map(({workload, label}) => [workload, label]),
   );
-  // The first and the last row of a table tend to differ most.
-  const ranked = [...rows.slice(0, 1), ...rows.slice(1).reverse()];
+  const ranked = [...rows];
   for (const choice of chosenRows.value) {
     const matches = (/** @type {typeof rows[0]} */ {index, hidden}) =>
       Number(typeof choice === 'string' ? !hidden.includes(choice) : index === choice);
     ranked.sort((a, b) => matches(b) - matches(a));
   }
-  const [first, ...others] = ranked.map(({hidden}) => ({
-    hidden,
-    labels,
-    rows: rows.filter((row) => same(row.hidden, hidden)).map(({index}) => index),
-  }));
-  if (!first) return [{hidden: [], labels, rows: []}];
-  const second = others.find(({hidden}) => !same(hidden, first.hidden));
-  const hasRoom = isFocused.value && !mechanismView.value && variants.value.length === 1;
-  const fits = (/** @type {Pane} */ pane) => fitsIn(finished.value ?? run.value, pane, halfStage);
-  if (!second || !hasRoom || !fits(first) || !fits(second)) return [first];
-  return [first, second].sort((a, b) => a.rows[0] - b.rows[0]);
+  if (ranked.length === 0) return [{hidden: [], labels, rows: []}];
+  const [{hidden}] = ranked;
+  const alike = rows.filter((row) => same(row.hidden, hidden));
+  return [{hidden, labels, rows: alike.map(({index}) => index)}];
 }
 
 /** By lane. */
 export const panes = computed(() => lanes.map(panesOf));
+
+/** The student has asked for the chart, although the system is too wide to stand beside it. */
+export const wantsFigure = signal(false);
+
+/** It changes only when the diagrams need another layout, and not with each frame of a run. */
+const shape = computed(() =>
+  JSON.stringify(
+    variants.value.map((_, i) => {
+      const {architecture, result} = lanes[i].finished.value ?? lanes[i].run.value ?? {};
+      return [architecture?.services, Boolean(result), panes.value[i]];
+    }),
+  ),
+);
+
+/** The largest share of the width that the chart can take, so that each diagram still fits. */
+export const roomForFigure = computed(() => {
+  if (mechanismView.value && !lanes[0].failed) return 0.3;
+  void shape.value;
+  const shown = variants.peek().flatMap((_, i) => {
+    const run = lanes[i].finished.peek() ?? lanes[i].run.peek();
+    return panes.peek()[i].map((pane) => ({run, pane}));
+  });
+  /** @type {(share: number, height: number) => boolean} */
+  const fit = (share, height) => {
+    const width = (1256 * (1 - share)) / shown.length - 30;
+    return shown.every(({run, pane}) => fitsIn(run, pane, {width, height}));
+  };
+  // The chart must not make a diagram need a higher window.
+  const least = [320, 360, 400, 440, 480].find((height) => fit(0, height));
+  return [0.44, 0.3].find((share) => least && fit(share, least)) ?? 0;
+});

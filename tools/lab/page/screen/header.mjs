@@ -3,6 +3,7 @@ import {html} from 'htm/preact';
 
 import {exportReport, isStatic} from '../api.mjs';
 import {allSections, course} from '../lesson/entry.mjs';
+import {roomForFigure, wantsFigure} from '../lesson/panes.mjs';
 import {study} from '../lesson/prediction.mjs';
 import * as state from '../state.mjs';
 import {Menu} from './menu.mjs';
@@ -118,7 +119,10 @@ function LessonButtons({section}) {
     state.wantsControls.value = state.isFocused.value;
     state.tab.value = 'Lesson';
   };
+  const toggleFigure = () => (wantsFigure.value = !wantsFigure.value);
   return html`
+    ${state.isFocused.value && roomForFigure.value === 0 &&
+    html`<button aria-pressed=${wantsFigure.value} onClick=${toggleFigure}>Chart</button>`}
     <button aria-pressed=${!state.isFocused.value} onClick=${toggle}>Notes and controls</button>
     ${next && html`<button title=${next.title} onClick=${() => study(next)}>Next</button>`}`;
 }
