@@ -63,10 +63,12 @@ function panelsOf(experiment) {
 
 /**
  * Without a plot, the lesson's question and answer are the title.
- * @type {(experiment: Experiment, lesson?: {question: string, answer: string}) => Chart}
+ * @type {(experiment: Experiment, lesson?: import('./sections.mjs').Section) => Chart}
  */
 export function chartOf(experiment, lesson) {
-  const title = lesson ? `${lesson.question} ${lesson.answer}`.trim() : '';
+  // With several experiments, the answer may be about another one.
+  const answer = lesson?.experiments.length === 1 ? lesson.answer : '';
+  const title = lesson ? `${lesson.question} ${answer}`.trim() || lesson.title : '';
   const {corner, metrics, plot} = experiment;
   const panels = (plot?.panels ?? panelsOf(experiment)).map((panel) =>
     panel.flatMap((metric) =>
@@ -105,13 +107,15 @@ export function predictionOf(experiment) {
   const points = chartOf(experiment).panels.flat();
   for (const metric of new Set(points.map(({series}) => series))) {
     const all = points.filter(({series}) => series === metric);
-    /** Values within 3 % are a tie, except shares such as 99.9 %. @param {typeof all[0]} point */
-    const sharing = ({text, number, unit}) =>
-      all.filter(
-        (each) =>
-          each.text === text ||
-          (unit !== '%' && number && Math.abs(Number(each.number) / number - 1) < 0.03),
-      );
+    const numbers = all.flatMap(({number}) => number ?? []);
+    const range = Math.max(...numbers) - Math.min(...numbers);
+    /** Values within 3 % of the range, or of their size, are a tie. @param {typeof all[0]} point */
+    const sharing = ({text, number, unit}) => {
+      const margin = 0.03 * Math.max(range, unit === '%' ? 0 : Number(number));
+      const isClose = (/** @type {number | null} */ other) =>
+        number !== null && other !== null && Math.abs(other - number) < margin;
+      return all.filter((each) => each.text === text || isClose(each.number));
+    };
     if (all.some((point) => sharing(point).length === all.length)) continue;
     const sorted = [...all].sort((a, b) => Number(a.number) - Number(b.number));
     const [least, most] = [sorted[0], sorted[sorted.length - 1]];
