@@ -55,12 +55,17 @@ export const Lessons = ({entries}) => html`<div class="gallery-topics">
   })}
 </div>`;
 
-/** What `faultline lessons` finds, and the terms of the glossary that it names. @param {string} query */
-export function search(query) {
+/**
+ * What `faultline lessons` finds, and the terms of the glossary that it names. Scenarios that have
+ * all words win over lessons that lack one.
+ * @param {string} query @param {boolean} hasScenarios
+ */
+export function search(query, hasScenarios) {
   const {glossary, entries, declined} = course.value;
   const stems = stemsOf(query);
   const refusal = refusalOf(declined, query);
-  const found = refusal || stems.length === 0 ? [] : rank(entries, query).found;
+  const {found: ranked, unknown} = rank(stems.length > 0 ? entries : [], query);
+  const found = refusal || (hasScenarios && unknown.length > 0) ? [] : ranked;
   const terms = glossary.filter(
     ({term}) => stems.length > 0 && stems.every((each) => stemsOf(term).includes(each)),
   );

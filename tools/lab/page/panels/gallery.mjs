@@ -103,7 +103,7 @@ export function Gallery() {
   const words = query.value.toLowerCase().split(/\s+/).filter(Boolean);
   const browsing = words.length === 0;
   const found = /** @type {Entry[]} */ (value ?? []).filter((each) => matches(each, words));
-  const inCourse = search(query.value);
+  const inCourse = search(query.value, found.length > 0);
   const section = (/** @type {string[]} */ [group, title, about]) => {
     const entries = found.filter((each) => each.group === group);
     if (entries.length === 0) return null;
