@@ -23,6 +23,7 @@ struct RowsOfTransaction {
   }
   std::string rows(std::size_t count) const {
     std::vector<std::string> keys;
+    keys.reserve(count);
     for (std::size_t i = 0; i < count; ++i) keys.push_back(std::to_string(read[i].first));
     return (count > 1 ? "rows " : "row ") + wording::listed(keys);
   }

@@ -71,7 +71,7 @@ Json pattern_assignments(const std::string& typed, const Json& written, const Sc
   if (general.contains("note")) warn_once(general["note"]);
   Json all = Json::object();
   const auto assign = [&](const std::string& object, const Json& values) {
-    for (const auto& [path, each] : values.items()) all[object + "/" + path] = each;
+    for (const auto& [path, each] : values.items()) all[fmt::format("{}/{}", object, path)] = each;
   };
   for (std::size_t i = 0; i < scenario.workloads.size(); ++i) {
     const auto keeper = keeper_of(scenario.services, target_of(scenario, i));

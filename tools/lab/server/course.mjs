@@ -32,9 +32,7 @@ export function readCourse(course = join(data, 'scenarios')) {
   const folders = new Set(linksIn(index).map((link) => link.split('#')[0]));
   // These have cards of their own.
   for (const folder of ['designs', 'incidents']) folders.delete(folder);
-  const entries = attempt(() => readEntries(course)) ?? [];
-  const nextOf = attempt(() => successors(course, entries));
-  return {
+  const pages = {
     start: start.split(/^\d+\. /m).slice(1).map((item) => ({
       topic: unlinked(item.split(':')[0]),
       ids: linksIn(item),
@@ -53,6 +51,11 @@ export function readCourse(course = join(data, 'scenarios')) {
         meaning: unlinked(meaning),
       }),
     ),
+  };
+  const entries = attempt(() => readEntries(course)) ?? [];
+  const nextOf = entries.length > 0 ? attempt(() => successors(course, entries)) : undefined;
+  return {
+    ...pages,
     entries: entries.map((entry) => ({...entry, next: nextOf?.(entry.id)?.id})),
     declined: attempt(() => readDeclined(course)) ?? [],
     problems: [...problems],

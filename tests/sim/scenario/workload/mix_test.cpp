@@ -94,7 +94,7 @@ TEST_CASE("a transaction of a trace reads what that names, and writes the first 
                                                           "2,transaction,4,\n"
                                                           "3,transaction,,\n",
                                                           problems)};
-  stage.settings.transaction = {.keys = 5, .writes = 2};
+  stage.settings.transaction = {.keys = 5, .writes = 2, .pairs = {}};
   stage.run(5s);
   REQUIRE(stage.director.calls.size() == 3);
   const auto statements = [&](std::size_t call) -> const Statements& {

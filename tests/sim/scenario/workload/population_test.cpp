@@ -370,7 +370,7 @@ TEST_CASE("the keys of a transaction differ even if all clients want the same on
   Stage stage({1ms});
   stage.settings.mix = {};
   stage.settings.mix[static_cast<std::size_t>(OperationKind::transaction)] = 1;
-  stage.settings.transaction = {3, 1};
+  stage.settings.transaction = {3, 1, {}};
   stage.settings.keys.count = 5;
   stage.settings.keys.kind = KeySettings::Kind::hotspot;
   stage.settings.keys.hot_keys = 0.2;
