@@ -4,8 +4,8 @@ import {existsSync, readFileSync, statSync} from 'node:fs';
 import {escape} from '../report/html.mjs';
 import {BadInput} from '../report/json.mjs';
 import {writeAll} from '../report/write.mjs';
-import {firstOfEach} from './entries.mjs';
 import {rowsOf} from './experiment.mjs';
+import {firstOfEach} from './search.mjs';
 import {readSections} from './sections.mjs';
 
 const header = '#separator:Tab\n#html:true\n#notetype:Basic\n#deck:faultline\n#tags column:3\n';

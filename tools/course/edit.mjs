@@ -58,8 +58,8 @@ function distanceBetween({services, workloads}, from, to) {
 /** @type {(cell: Cell, edit: Edit) => Contact | null} Null if the cell is written by hand. */
 function contactOf({run, template = ''}, edit) {
   if (!run) return null;
-  const scenario = readScenario(run[0]);
   const set = edit(run[0]);
+  const scenario = set.length > 0 ? readScenario(run[0]) : {};
   const distances = set.map((each) =>
     distanceBetween(scenario, subjectOf({template}), ownerAndKey(each)[0]),
   );
@@ -153,14 +153,12 @@ export function edited(experiment, edit) {
   const setOf = (/** @type {Cell[]} */ own) => own.flatMap(({run}) => (run ? edit(run[0]) : []));
   /** @type {(cell: Cell, isNew: boolean) => Cell} */
   const changed = (cell, isNew) => {
-    if (!cell.run || edit(cell.run[0]).length === 0) return isNew ? blank : cell;
-    const kept = cell.run.filter(
-      (word) =>
-        !edit(cell.run?.[0] ?? '').some((each) =>
-          word.startsWith(`-${pointerOf(each).replace('/', '-')}=`),
-        ),
-    );
-    const run = [...kept, ...edit(cell.run[0]).flatMap((each) => ['--set', each])];
+    const set = setOf([cell]);
+    if (!cell.run || set.length === 0) return isNew ? blank : cell;
+    // An edit of /seed replaces the run's own --seed.
+    const options = set.map((each) => `-${pointerOf(each).replace('/', '-')}=`);
+    const kept = cell.run.filter((word) => !options.some((option) => word.startsWith(option)));
+    const run = [...kept, ...set.flatMap((each) => ['--set', each])];
     return {...cell, run, text: isNew ? '' : cell.text};
   };
   /** @type {(own: Cell[], isNew: boolean) => Cell[]} */

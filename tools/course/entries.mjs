@@ -4,7 +4,7 @@ import {basename, dirname} from 'node:path';
 
 import {findLesson} from './command.mjs';
 import {join} from './portable.mjs';
-import {stemsOf} from './search.mjs';
+import {firstOfEach, stemsOf} from './search.mjs';
 import {anchorOf, plain, readSections} from './sections.mjs';
 
 /**
@@ -18,10 +18,6 @@ import {anchorOf, plain, readSections} from './sections.mjs';
  * @property {string} summary
  * @property {string} body
  */
-
-/** @type {(entries: Entry[], key: keyof Entry) => Entry[]} */
-export const firstOfEach = (entries, key) =>
-  entries.filter((entry, i) => entries.findIndex((each) => each[key] === entry[key]) === i);
 
 /**
  * A design's page shows no commands for its tables, so they are made from the runs.

@@ -64,7 +64,7 @@ async function asPointers(program, file, set) {
  * An edit changes the named files, or else those of the tables that have its services.
  * @type {(request: Request, experiments: Experiment[]) => Promise<import('./edit.mjs').Edit>}
  */
-export async function editOf({program, files, set}, experiments) {
+async function editOf({program, files, set}, experiments) {
   const fitting = [files, runsIn(experiments).map(([file]) => file)]
     .map((each) => each.filter((file) => hasOwners(file, set)))
     .find((each) => each.length > 0);

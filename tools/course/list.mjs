@@ -3,8 +3,8 @@ import {dirname} from 'node:path';
 
 import {BadInput} from '../report/json.mjs';
 import {writeCards} from './cards.mjs';
-import {firstOfEach, readDeclined, readEntries} from './entries.mjs';
-import {refusalOf, search, stemsOf} from './search.mjs';
+import {readDeclined, readEntries} from './entries.mjs';
+import {firstOfEach, refusalOf, search, stemsOf} from './search.mjs';
 import {entriesOfWeek, readWeeks} from './study_path.mjs';
 import {screenWidth, wrap} from './words.mjs';
 

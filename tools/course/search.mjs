@@ -98,3 +98,7 @@ export function refusalOf(declined, query) {
   );
   return topic ? `${topic} is not simulated: faultline models load, latency and faults.` : '';
 }
+
+/** @type {<T>(items: T[], key: keyof T) => T[]} Keeps the first item with each value of `key`. */
+export const firstOfEach = (items, key) =>
+  items.filter((item, i) => items.findIndex((each) => each[key] === item[key]) === i);

@@ -2,7 +2,7 @@
 import {readFileSync} from 'node:fs';
 import {join} from 'node:path';
 
-import {firstOfEach} from './entries.mjs';
+import {firstOfEach} from './search.mjs';
 import {anchorOf, plain} from './sections.mjs';
 
 /**

@@ -6,8 +6,8 @@ import {test} from 'node:test';
 import {fileURLToPath} from 'node:url';
 
 import {findLesson, hasTable} from '../../../tools/course/command.mjs';
-import {firstOfEach, readEntries} from '../../../tools/course/entries.mjs';
-import {search} from '../../../tools/course/search.mjs';
+import {readEntries} from '../../../tools/course/entries.mjs';
+import {firstOfEach, search} from '../../../tools/course/search.mjs';
 
 const course = fileURLToPath(new URL('../../../scenarios', import.meta.url));
 const entries = readEntries(course);

@@ -119,7 +119,7 @@ function Cases({section}) {
       ({label, cells, first, index, lane, values}) => html`<tr style=${{'--case': colorOf(index)}}
         onClick=${() => showCell(section, first, lane < 0)}>
         <th><button title=${lane >= 0 ? 'Show it below' : 'As in the lesson. Click to run it'}>${label}</button>
-          ${panes.value[lane]?.some((pane) => pane.rows.includes(index)) &&
+          ${panes.value[lane]?.rows.includes(index) &&
           html`<span class="chip">below</span>`}</th>
         ${cells.map(
           (cell, i) => html`<${Value} ...${{section, cell}} value=${values[i]} max=${maxOf(i)}

@@ -1,7 +1,7 @@
 // The course in the gallery: its first entries, all lessons, and what a search finds in them.
 import {html} from 'htm/preact';
 
-import {refusalOf, search as rank, stemsOf} from '../../../course/search.mjs';
+import {firstOfEach, refusalOf, search as rank, stemsOf} from '../../../course/search.mjs';
 import {openScenario} from '../panels/gallery.mjs';
 import {openFile} from '../state.mjs';
 import {allSections, course} from './entry.mjs';
@@ -69,13 +69,7 @@ export function search(query, hasScenarios) {
   const terms = glossary.filter(
     ({term}) => stems.length > 0 && stems.every((each) => stemsOf(term).includes(each)),
   );
-  return {
-    refusal,
-    terms,
-    found: found
-      .filter(({id}, i) => found.findIndex((each) => each.id === id) === i)
-      .slice(0, maxMatches),
-  };
+  return {refusal, terms, found: firstOfEach(found, 'id').slice(0, maxMatches)};
 }
 
 /** A design has no section in the lab, so its scenario opens. @param {import('../../../course/entries.mjs').Entry} entry */

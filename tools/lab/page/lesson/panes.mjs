@@ -15,8 +15,8 @@ import {chosenRows, rowsIn} from './entry.mjs';
 
 export const colorOf = (/** @type {number} */ row) => palette[row % palette.length];
 
-/** @type {(lane: import('../lane.mjs').Lane) => Pane[]} */
-function panesOf({slot}) {
+/** @type {(lane: import('../lane.mjs').Lane) => Pane} */
+function paneOf({slot}) {
   const rows = rowsIn(slot);
   const labels = Object.fromEntries(
     rows
@@ -29,14 +29,14 @@ function panesOf({slot}) {
       Number(typeof choice === 'string' ? !hidden.includes(choice) : index === choice);
     ranked.sort((a, b) => matches(b) - matches(a));
   }
-  if (ranked.length === 0) return [{hidden: [], labels, rows: []}];
+  if (ranked.length === 0) return {hidden: [], labels, rows: []};
   const [{hidden}] = ranked;
   const alike = rows.filter((row) => same(row.hidden, hidden));
-  return [{hidden, labels, rows: alike.map(({index}) => index)}];
+  return {hidden, labels, rows: alike.map(({index}) => index)};
 }
 
 /** By lane. */
-export const panes = computed(() => lanes.map(panesOf));
+export const panes = computed(() => lanes.map(paneOf));
 
 /** The student has asked for the chart, although the system is too wide to stand beside it. */
 export const wantsFigure = signal(false);
@@ -55,9 +55,9 @@ const shape = computed(() =>
 export const roomForFigure = computed(() => {
   if (mechanismView.value && !lanes[0].failed) return 0.3;
   void shape.value;
-  const shown = variants.peek().flatMap((_, i) => {
+  const shown = variants.peek().map((_, i) => {
     const run = lanes[i].finished.peek() ?? lanes[i].run.peek();
-    return panes.peek()[i].map((pane) => ({run, pane}));
+    return {run, pane: panes.peek()[i]};
   });
   /** @type {(share: number, height: number) => boolean} */
   const fit = (share, height) => {

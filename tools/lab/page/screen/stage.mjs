@@ -19,13 +19,13 @@ import {gestures, line} from './gestures.mjs';
 /** @type {ReturnType<typeof mountDiagram>[]} From left to right. */
 export const diagrams = [];
 
-/** @param {{lane: Lane, pane: import('../lesson/panes.mjs').Pane, position: number}} props */
-function Diagram({lane, pane, position}) {
+/** @param {{lane: Lane, pane: import('../lesson/panes.mjs').Pane}} props */
+function Diagram({lane, pane}) {
   const element = useRef(/** @type {any} */ (null));
   const moment = useSignal('');
   useLayoutEffect(() => {
     let shown = /** @type {any} */ (lane.run.peek());
-    const diagram = (diagrams[position] = mountDiagram(element.current, shown, pane));
+    const diagram = (diagrams[lane.slot] = mountDiagram(element.current, shown, pane));
     const stopShowing = effect(() => {
       const [run, time] = [lane.run.value, state.time.value];
       // A rerun takes over when it has reached the playhead, so that a fault seems to strike live.
@@ -59,9 +59,8 @@ function Cause({lane}) {
     </div>`;
   }
   const {findings = [], omitted = '', page} = lane.finished.value ?? {};
-  const shown = panes.value[lane.slot];
-  const isHidden = (/** @type {string} */ name) => shown.every(({hidden}) => hidden.includes(name));
-  const [first, ...others] = findingsFor(findings, shown[0].labels, isHidden);
+  const {hidden, labels} = panes.value[lane.slot];
+  const [first, ...others] = findingsFor(findings, labels, (name) => hidden.includes(name));
   if (!first) return html`<div class="cause"><p class="dim">Simulating…</p></div>`;
   const more = [omitted, ...others.map(({text}) => unbroken(text))].filter(Boolean);
   const second = omitted || (others[0]?.detail ? '' : more[0]);
@@ -150,7 +149,7 @@ export function Stage() {
         ${variants.length > 1 && html`<h2><i class="variant v${i}">${label}</i> ${detail}</h2>`}
         <${Cause} lane=${lane} />
         <div class="panes">${lane.run.value?.architecture &&
-        panes.value[i].map((pane, k) => html`<${Diagram} ...${{lane, pane}} position=${i + k} />`)}</div>
+        html`<${Diagram} lane=${lane} pane=${panes.value[i]} />`}</div>
       </section>`;
     })}
     <${DrawnLine} />
