@@ -149,6 +149,9 @@ class RunFindings {
              });
     };
     add(finding_of_prevented_anomalies(run_));
+    for (const Finding& each : findings_of_monitors(run_)) {
+      if (each.metric == "locks_granted_twice") add(each);
+    }
     add(finding_of_rejections(run_));
     for (const Finding& each : findings_of_shards(run_)) add(each);
     for (const Finding& each : findings_of_monitors(run_)) {

@@ -32,12 +32,12 @@ struct Rejections {
   FAULTLINE_FINDING("rejections", service, share, request_rate)
 
   Finding text() const {
-    return {
-        fmt::format("{} of the requests to {} ended in a rejection, such as a conflicting "
-                    "compare-and-set or \"sold out\"; {}/s did not. Availability and goodput "
-                    "count a rejection as a success.",
-                    wording::percent(share), service, wording::rounded(request_rate * (1 - share))),
-        Tone::plain, "metrics", service};
+    return {fmt::format(
+                "{} of the requests to {} ended in a rejection, such as a busy lock, a conflicting "
+                "compare-and-set or \"sold out\"; {}/s did not. Availability and goodput "
+                "count a rejection as a success.",
+                wording::percent(share), service, wording::rounded(request_rate * (1 - share))),
+            Tone::plain, "metrics", service};
   }
 };
 

@@ -57,7 +57,8 @@ class RunStoreLog final : public StoreLog {
     if (condition == nullptr || !condition->test || condition->is_fence) {
       pair_with_read(state.session(request.session), request, caused_by);
     }
-    state.session(request.session).is_atomic = condition != nullptr && !condition->is_fence;
+    state.session(request.session).is_atomic =
+        condition != nullptr && !condition->is_fence && !condition->is_lock;
     if (request.kind == OperationKind::transaction) {
       const Value first = Value{operation} + rows.size() + 2;  // the number of the write, from 1
       request.set(&Particulars::statements, record_parts(history_, rows, rows.size(), first));

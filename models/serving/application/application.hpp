@@ -166,7 +166,7 @@ class Application final : public ModelNode<Application>, public Stateless {
   struct Lock {
     std::uint32_t route;
     Key key;
-    Value version;
+    std::shared_ptr<const Value> version;  ///< RunState::holders sees when the flow has ended.
   };
   /// What all steps of one request share.
   struct Flow {
@@ -269,11 +269,12 @@ class Application final : public ModelNode<Application>, public Stateless {
 
   // conditions.cpp
   /// `expected`: nil if the key must have no row.
-  Body if_unchanged(Value expected, std::optional<Duration> ttl) const;
+  Body if_unchanged(Value expected, std::optional<Duration> ttl, bool is_lock = false) const;
   Body condition_for(const Step& step, const Flow& flow, Key key) const;
   std::string_view seller_name() const;
   std::string_view store_name(std::uint32_t route) const;
   void record_sale(const Step& step, Key key, Value written, Value replaced);
+  void record_grant(const Lock& lock);
 
   // cache_misses.cpp
   Task<Status> run_miss(const Step& step, Flow& flow, const Scope& scope, LastRow& last);

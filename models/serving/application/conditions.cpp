@@ -12,7 +12,7 @@ namespace {
 /// `decide(current, written)` runs once. A duplicate of the request gets the same verdict, unless
 /// the row has changed since.
 template <class Decide>
-Body condition_of(Decide decide, bool is_fence = false) {
+Body condition_of(Decide decide, bool is_fence = false, bool is_lock = false) {
   return Body::of(WriteCondition{[decide = std::move(decide), first = std::optional<Value>(),
                                   admitted = false](Value current, Value written) mutable {
                                    if (first)
@@ -21,28 +21,31 @@ Body condition_of(Decide decide, bool is_fence = false) {
                                    admitted = decide(current, written);
                                    return admitted;
                                  },
-                                 is_fence});
+                                 is_fence, is_lock});
 }
 
 }  // namespace
 
 /// The closures run at the store, and may outlive this node.
-Body Application::if_unchanged(Value expected, std::optional<Duration> ttl) const {
-  return condition_of([&versions = run_.versions, &clock = context_.endpoint().queue(), expected,
-                       ttl](Value current, Value written) {
-    const Value found = versions.is_live(current, clock.now()) ? current : nil;
-    if (found != expected) return false;
-    versions.set(written, {written, ttl ? clock.now() + *ttl : never, 0, versions.next_token()});
-    return true;
-  });
+Body Application::if_unchanged(Value expected, std::optional<Duration> ttl, bool is_lock) const {
+  return condition_of(
+      [&versions = run_.versions, &clock = context_.endpoint().queue(), expected, ttl](
+          Value current, Value written) {
+        const Value found = versions.is_live(current, clock.now()) ? current : nil;
+        if (found != expected) return false;
+        versions.set(written,
+                     {written, ttl ? clock.now() + *ttl : never, 0, versions.next_token()});
+        return true;
+      },
+      false, is_lock);
 }
 
 Body Application::condition_for(const Step& step, const Flow& flow, Key key) const {
   const std::uint32_t route = step.route.value_or(0);
-  if (step.action == Action::hold) return if_unchanged(nil, step.ttl);
+  if (step.action == Action::hold) return if_unchanged(nil, step.ttl, step.locks);
   if (step.action == Action::compare_and_set) {
     const auto seen = flow.seen.find({route, key});
-    return if_unchanged(seen != flow.seen.end() ? seen->second : nil, step.ttl);
+    return if_unchanged(seen != flow.seen.end() ? seen->second : nil, step.ttl, step.locks);
   }
   const bool has_floor = parameters_.flaw != Flaw::decrements_below_zero;
   return condition_of([&run = run_, &step, key, has_floor, store = store_name(route),
@@ -69,7 +72,7 @@ Body Application::condition_for(const Step& step, const Flow& flow, Key key) con
 /// A get or a put of a flow that has taken a lock. With fencing, the row remembers the highest
 /// token that has read or written it, and its store refuses a write with a lower one.
 void Application::guard_by_lock(const Step& step, const Flow& flow, Request& request) {
-  const RowVersion lock = run_.versions.at(flow.lock->version);
+  const RowVersion lock = run_.versions.at(*flow.lock->version);
   if (parameters_.fencing != true) {
     if (step.put && context_.elapsed() >= lock.expires) emit(late_write);
     return;
@@ -98,6 +101,22 @@ std::string_view Application::seller_name() const {
 std::string_view Application::store_name(std::uint32_t route) const {
   const Upstream& upstream = context_.service().upstreams[parameters_.routes[route].upstream];
   return upstream.keeper.empty() ? upstream.name : upstream.keeper;
+}
+
+/// A lock is a stock that gains one whenever all its holders have released it, ended or expired.
+void Application::record_grant(const Lock& lock) {
+  const std::string_view store = store_name(lock.route);
+  const Time now = context_.elapsed();
+  if (!run_.versions.is_live(*lock.version, now)) return;  // It expired on its way here.
+  auto& holders = run_.holders[{store, lock.key}];
+  std::erase_if(holders, [&](const auto& each) {
+    return each.expired() || !run_.versions.is_live(*each.lock(), now);
+  });
+  holders.push_back(lock.version);
+  Stock& stock = run_.sales.stock(store, lock.key, nil);
+  if (stock.seller.empty()) stock = {.seller = seller_name(), .is_claim = true, .is_lock = true};
+  if (holders.size() == 1) ++stock.size;
+  if (!Sales::sell(stock, now)) emit(lock_granted_twice);
 }
 
 void Application::record_sale(const Step& step, Key key, Value written, Value replaced) {

@@ -12,6 +12,7 @@
 #include <cstdint>
 #include <deque>
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -69,6 +70,8 @@ struct RunState {
   RowVersions versions;
   Sales sales;
   std::map<std::pair<std::string_view, Key>, std::uint64_t> fences;  ///< by store and row
+  /// The versions of each lock that were granted and not released, by store and key.
+  std::map<std::pair<std::string_view, Key>, std::vector<std::weak_ptr<const Value>>> holders;
   std::map<std::string, EndpointId> node_ids;  ///< by name; filled when it is first needed
 };
 

@@ -238,6 +238,8 @@ Figures Application::figures(const Parameters& parameters) {
     kinds.push_back(&item_sold);
   }
   if (sells(parameters)) kinds.push_back(&item_oversold);
+  if (has_step(parameters, [](const Step& step) { return step.sells && step.locks; }))
+    kinds.push_back(&lock_granted_twice);
   if (has_step(parameters, [](const Step& step) { return step.hold && step.ttl; }))
     kinds.push_back(parameters.fencing == true ? &fenced_write : &late_write);
   if (has_step(parameters, [](const Step& step) { return step.coalesce || step.lease; })) {

@@ -31,10 +31,16 @@ void add_sales_caveat(ScenarioDraft& draft, ServiceSettings& service) {
         store.parameter("replication") != ParameterValue(std::string("asynchronous"))) {
       return;
     }
-    parameters.sales_caveat = fmt::format(
-        R"( A failover of {} loses the sales within its replication lag, which is only the )"
-        R"(network's unless "ship_delay" is set.)",
-        store.name);
+    parameters.sales_caveat =
+        step.locks
+            ? fmt::format(
+                  " in this run, but one can: {} replicates asynchronously, so a new leader may "
+                  "grant a lock again while its holder still works",
+                  store.name)
+            : fmt::format(
+                  R"( A failover of {} loses the sales within its replication lag, which is only the )"
+                  R"(network's unless "ship_delay" is set.)",
+                  store.name);
   });
 }
 
@@ -566,9 +572,21 @@ class StepResolver {
   bool all_resolved_ = true;  ///< false if a step names a service that has a problem
 };
 
+/// Marks each hold with a ttl that a later step of its list releases, and that later step.
+void mark_locks(std::vector<Step>& steps) {
+  for (auto hold = steps.begin(); hold != steps.end(); ++hold) {
+    if (!hold->hold || !hold->ttl) continue;
+    const auto release = std::find_if(hold, steps.end(), [&](const Step& step) {
+      return step.remove == hold->hold || (step.compare_and_set == hold->hold && step.ttl);
+    });
+    if (release != steps.end()) hold->locks = release->locks = true;
+  }
+}
+
 /// Marks the steps that give out a stock or a key. A new key has no other bidder, and a cache may
 /// drop a hold at any time.
 void mark_sales(Services services, std::vector<Step>& steps, bool is_new_key) {
+  mark_locks(steps);
   for (Step& step : steps) {
     mark_sales(services, step.otherwise, is_new_key);
     const bool is_new = step.key ? step.key == KeySource::fresh : is_new_key;

@@ -24,6 +24,7 @@ struct WriteCondition {
   /// Whether `written` may replace `current`, which is nil if the key has no row. Empty: always.
   std::function<bool(Value current, Value written)> test;
   bool is_fence = false;  ///< It tests a fencing token, and not the row that the writer has read.
+  bool is_lock = false;   ///< It takes or releases a lock, and so updates no data.
 
   bool admits(Value current, Value written) const { return !test || test(current, written); }
 };

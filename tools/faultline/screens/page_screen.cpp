@@ -16,12 +16,14 @@ std::string findings_with_causes(const findings::Page& page) {
   if (causes == page.tables.end()) return findings_text(all, false);
   auto rest = std::ranges::find_if(
       all, [](const auto& each) { return each.id == "episode" && !each.is_detail; });
-  const bool follows =
-      rest != all.end() && std::ranges::any_of(causes->rows, &findings::Row::is_told);
-  if (rest != all.end())
+  const bool is_shown = rest != all.end();
+  const bool follows = is_shown && std::ranges::any_of(causes->rows, &findings::Row::is_told);
+  if (is_shown)
     rest = std::find_if(rest + 1, all.end(), [](const auto& each) { return each.id != "note"; });
   std::string text = findings_text({all.begin(), rest}, false);
-  std::string lead = follows ? "  Other causes:" : "  All causes:";
+  std::string lead = follows    ? "  Other causes:"
+                     : is_shown ? "  All causes:"
+                                : "- Causes of failures:";
   for (const findings::Row& row : causes->rows) {
     if (follows && row.is_told) continue;
     text += terminal::paragraph(row.title, fmt::format("{} {:>4}  ", lead, row.cells[1].text));

@@ -355,6 +355,11 @@ std::string main_service(const Json& scenario, const std::string& example) {
     if (model != nullptr && model->keeps_data()) stores.push_back(name);
   }
   if (!stores.empty()) all = stores;
+  // A single node has no leader, follower or minority to speak of.
+  std::erase_if(stores, [&](const std::string& name) {
+    return member_at(scenario, {"services", name, "nodes"}) == 1;
+  });
+  if (stores.size() == 1 && example.starts_with("{}/")) return stores.front();
   if (all.size() == 1) return all.front();
   if (all.empty()) throw BadValue("the scenario has no services (add one)");
   throw BadValue(fmt::format("could mean any of {} (name one, as in {})", fmt::join(all, ", "),

@@ -77,7 +77,8 @@ Json pattern_assignments(const std::string& typed, const Json& written, const Sc
     const auto keeper = keeper_of(scenario.services, target_of(scenario, i));
     if (!keeper)
       throw BadValue(
-          "needs clients that ask a store directly (try it on postgres, redis or cassandra)");
+          "needs clients that ask a store directly (name the store alone, without the parts before "
+          "it)");
     const ServiceSettings& store = scenario.services[*keeper];
     const std::string name = store.part_of.empty() ? store.name : store.part_of;
     const Json pattern = filled_in(general, name, value);

@@ -188,6 +188,19 @@ class OtherChapters(unittest.TestCase):
         self.assertEqual(Run("redis --pattern lock:30s", pause).lost, 0)
         self.assertIn("had expired", screen("redis --pattern lock", pause))
 
+    def test_only_a_store_that_loses_writes_grants_a_lock_twice(self):
+        split = "--pattern lock --partition minority"
+        self.assertGreater(Run("redis", split).service("app")["locks_granted_twice"], 0)
+        self.assertIn("Mutual exclusion failed", screen("redis", split))
+        self.assertEqual(Run("etcd", split).service("app")["locks_granted_twice"], 0)
+        self.assertIn("No lock had two holders.", screen("etcd", split))
+        # Each job of 1 s has ended long before a failover of 30 s does.
+        crash = "redis --pattern lock:60s --crash leader --set db.lag=1s --load 200/s"
+        run = Run(crash)
+        self.assertGreater(run.db["lost_writes"], 0)
+        self.assertEqual((run.service("app")["locks_granted_twice"], run.lost), (0, 0))
+        self.assertIn("No lock had two holders in this run, but", screen(crash))
+
     def test_time_runs_backwards_unless_a_client_stays_with_one_replica(self):
         spread, sticky = (
             Run(f"postgres:lag=200ms,read_from={rule} --pattern monotonic-reads --duration 5s")
