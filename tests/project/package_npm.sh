@@ -16,7 +16,8 @@ node=$(node -p process.execPath)
 prefix='home/.zoë lee'  # hidden as nvm's folder is, with a space and a letter outside ASCII
 mkdir -p "$prefix/bin" dev proc tmp
 cp "$node" "$prefix/bin/node"
-env -C "$tests" cp --parents tools/{web/installed,lab/lab}.mjs release/npm.txt "$root/home"
+env -C "$tests" cp --parents tools/{web/installed,lab/lab}.mjs release/npm.txt \
+  project/installed_commands.txt "$root/home"
 user=() enter=() top=$root
 if (( $(id -u) == 0 )); then
   chown -R 1000:1000 .

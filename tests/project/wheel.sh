@@ -51,8 +51,11 @@ END
 grep -qi linearizable log
 "${user[@]}" venv/bin/faultline plot etcd --load 20/s --y p99 > log 2>&1
 [[ $(file plot.png) == *"PNG image data"* ]]
-mapfile -t commands < <(grep -E '^faultline (run|compare|lessons) ' "$tree/README.md")
+mapfile -t commands < <(grep -E '^faultline (run|compare|cap|lessons) ' "$tree/README.md")
 (( ${#commands[@]} > 0 ))
+mapfile -t -O "${#commands[@]}" commands \
+  < <(grep -v '^#' "$tree/tests/project/installed_commands.txt")
+cp "$tree/docs/examples/web-stack.json" .
 for command in "${commands[@]}"; do
   # shellcheck disable=SC2086
   BROWSER=true TMPDIR=$work "${user[@]}" venv/bin/$command > log 2>&1 || { cat log; false; }

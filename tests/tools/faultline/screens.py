@@ -4,8 +4,9 @@
     tests/tools/faultline/screens.py PROGRAM [--rewrite] [--quick] [NAME...]
 
 A file has lines that begin with "$ faultline", each followed by what it prints. The commands of a
-file run in one empty folder, beside a link to scenarios/. --rewrite stores today's output: read the
-diff before you commit it. To add a screen, write a file with only its commands, and rewrite it.
+file run in one empty folder, beside links to scenarios/ and the README's web-stack.json. --rewrite
+stores today's output: read the diff before you commit it. To add a screen, write a file with only
+its commands, and rewrite it.
 """
 import argparse
 import difflib
@@ -34,6 +35,7 @@ def play(file):
     parts = []
     with tempfile.TemporaryDirectory() as folder:
         Path(folder, "scenarios").symlink_to(ROOT / "scenarios")
+        Path(folder, "web-stack.json").symlink_to(ROOT / "docs/examples/web-stack.json")
         for command in commands_of(file.read_text()):
             done = subprocess.run([PROGRAM, *shlex.split(command)[1:]], cwd=folder, text=True,
                                   env=ENVIRONMENT, stdin=subprocess.DEVNULL, timeout=300,
@@ -50,6 +52,7 @@ def lacking_screens(files):
     kept = {command for file in files for command in commands_of(file.read_text())}
     shown = re.findall(r"^(?:    )?(faultline (?:run|compare|plot|lessons) .*?)(?: --open)?$",
                        (ROOT / "README.md").read_text() + output("--help"), re.MULTILINE)
+    shown += re.findall(r"^faultline cap .*", (ROOT / "README.md").read_text(), re.MULTILINE)
     assert shown, "the README and --help show no command"
     return [command for command in shown if command not in kept]
 

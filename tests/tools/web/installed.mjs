@@ -62,13 +62,24 @@ test('the package has licence texts, and no native code, links or libraries for 
 });
 
 const readme = read(top, 'share/faultline/README.md');
-for (const line of readme.match(/(?<=^faultline )(run|compare|lessons) .*/gm)) {
-  test(`README: ${line}`, async () => {
+const commandsOf = (text) => text.match(/(?<=^faultline )(run|compare|cap|lessons) .*/gm);
+fs.copyFileSync(join(top, 'share/faultline/docs/examples/web-stack.json'), 'web-stack.json');
+for (const line of commandsOf(readme)) {
+  test(`README: ${line}`, () => {
     const output = faultline(line);
-    const [, shown] = readme.split(`<!-- lessons output ${line} `)[1]?.split('```\n') ?? [];
-    if (shown) assert.ok(output.includes(shown), output);
-    else if (line.endsWith('--open')) assert.match(read(await opened()), /<svg/);
-    else assert.match(output, /stampede/);
+    // The block after the command's own is an excerpt of its output.
+    const [, , shown] = readme.split(`\nfaultline ${line}\n`)[1].split('```\n');
+    for (const row of shown.trimEnd().split('\n')) assert.ok(output.includes(`${row}\n`), output);
+    assert.doesNotMatch(output, /this run's value/);
+  });
+}
+
+const further = new URL('../../project/installed_commands.txt', import.meta.url);
+for (const line of commandsOf(fs.readFileSync(further, 'utf8'))) {
+  test(line, async () => {
+    const output = faultline(line);
+    if (line.endsWith('--open')) assert.match(read(await opened()), /<svg/);
+    else assert.match(output, line.includes('--crash') ? /The bottleneck is db/ : /stampede/);
     assert.doesNotMatch(output, /this run's value/);
   });
 }
