@@ -13,6 +13,9 @@ env -C "$root" cmake -E tar x "$zip"
 export FAULTLINE_SITE=${zip%.zip}
 grep -q "LESSER GENERAL PUBLIC LICENSE" "$FAULTLINE_SITE/licenses/simgrid/LICENSE-LGPL-2.1"
 grep -q Copyright "$FAULTLINE_SITE/licenses/npm/vega/LICENSE"
+[[ -z $(find "$FAULTLINE_SITE" -name node_modules) ]]
+cmp "$root/faultline.html" "$FAULTLINE_SITE/lab/faultline.html"
+grep -q "LESSER GENERAL PUBLIC LICENSE" "$root/faultline.html"
 
 # The tests left out need the lab's server, or open no lab.
 find "$tests/tools/lab" -name '*.test.mjs' -print0 |

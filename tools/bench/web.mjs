@@ -1,6 +1,8 @@
-// The three costs of the WebAssembly build: CPU time, download, and the wait for a first lesson.
+// The costs of the WebAssembly build: CPU time, download, and the start of a first lesson.
 //
 //   [FAULTLINE=PROGRAM] node tools/bench/web.mjs [ROUNDS]      after tools/test --web
+//
+// With OLD_LAB, the folder lab/ of release 88df4c64's site, it also compares the start's CPU time.
 import {execFileSync} from 'node:child_process';
 import {readFileSync} from 'node:fs';
 import {join} from 'node:path';
@@ -44,12 +46,17 @@ for (const line of [
 async function openLesson({url, stop}) {
   const page = await labs.openPage('about:blank');
   const paths = new Set();
-  page.on('request', (/** @type {any} */ request) => paths.add(request.url().replace(url, '')));
+  page.on('request', (/** @type {any} */ request) => request.url().startsWith(url) &&
+    paths.add(request.url().replace(url, '')));
   await page.emulateMedia({reducedMotion: 'reduce'});
-  const start = performance.now();
+  const session = await page.context().browser().newBrowserCDPSession();
+  /** @type {() => Promise<number>} The CPU milliseconds of all the browser's processes. */
+  const used = async () => (await session.send('SystemInfo.getProcessInfo')).processInfo
+    .reduce((/** @type {number} */ sum, /** @type {any} */ each) => sum + 1000 * each.cpuTime, 0);
+  const [before, start] = [await used(), performance.now()];
   await page.goto(`${url}#open=${encodeURIComponent('cap#cap-availability-or-consistency')}`);
   await page.waitForSelector('body[data-state=done]');
-  const opened = {time: performance.now() - start, paths: [...paths]};
+  const opened = {time: performance.now() - start, paths: [...paths], cpu: await used() - before};
   await labs.closeBrowser();
   await stop();
   return opened;
@@ -67,3 +74,10 @@ const megabytes = visits[0][0].paths
   .reduce((sum, path) => sum + gzipSync(readFileSync(join(site, path || 'index.html'))).length / 1e6, 0);
 console.log(`CAP lesson: ${megabytes.toFixed(2)} MB gzipped (limit 6.5${megabytes > 6.5 ? ', BROKEN' : ''})`);
 if (megabytes > 6.5) process.exitCode = 1;
+
+if (process.env.OLD_LAB) {
+  const pairs = [];
+  for (const [{cpu}] of visits)
+    pairs.push([cpu, (await openLesson(await labs.serveSite(process.env.OLD_LAB))).cpu]);
+  report('CAP lesson: CPU time / release 88df4c64', pairs, 0.5);
+}

@@ -21,6 +21,8 @@ ROOT = Path(__file__).resolve().parents[2]
 PROGRAM = Path(os.environ.get("FAULTLINE", ROOT / "build/tools/faultline/faultline")).resolve()
 MARKDOWN = MarkdownIt().enable(["table", "strikethrough"]).use(anchors_plugin, max_level=6)
 MODULE = Path(os.environ.get("FAULTLINE_MODULE", ROOT / "build-web/tools/faultline")).resolve()
+TO_THE_LAB = """<!doctype html><title>faultline</title>
+<meta http-equiv="refresh" content="0; url=lab/"><a href="lab/">Open the lab</a>"""
 # Prints each section that the lab can open, with its runs if it is a core lesson, and the chart of
 # its first table if the page has none.
 SECTIONS = """import {chartOf} from './tools/course/experiment.mjs';
@@ -49,6 +51,11 @@ def run(*command: str | Path, cwd: Path = ROOT) -> str:
     if done.returncode != 0:
         fail(f"{' '.join(map(str, command))} failed:\n{done.stdout}{done.stderr}")
     return done.stdout
+
+
+def readme_page(with_lab: bool) -> str:
+    """A site opens on its lab, if it has one, so the README needs another name there."""
+    return "about.md" if with_lab else "README.md"
 
 
 def report_link(page: Path, anchor: str, arguments: list[str]) -> str:
@@ -86,6 +93,8 @@ def render(page: Path, sections: dict[str, dict[str, Any]], with_lab: bool) -> s
                 if url.path and not url.scheme:
                     path = unquote(url.path)
                     path += "/README.md" if (page.parent / path).is_dir() else ""
+                    if os.path.normpath(page.parent / path) == "README.md":
+                        path = path.replace("README.md", readme_page(with_lab))
                     built = re.sub(r"\.md$", ".html", path.replace("README.md", "index.md"))
                     link.attrs["href"] = url._replace(path=os.path.normpath(built)).geturl()
                     link.hidden = not (page.parent / path).is_file()
@@ -118,7 +127,7 @@ def on_page_content(html: str, page: Any, **_: Any) -> str:
 def navigation(with_lab: bool) -> list[Any]:
     """A page goes where it is first linked. The pages of x/ go below x.md or x/README.md."""
     manual, course = Path("docs/README.md"), Path("scenarios/README.md")
-    left = set(Path().rglob("*.md")) - {Path("README.md"), manual, course}
+    left = set(Path().rglob("*.md")) - {Path(readme_page(with_lab)), manual, course}
 
     def entries(index: Path, text: str, within: Path) -> list[Any]:
         found: list[Any] = []
@@ -138,7 +147,8 @@ def navigation(with_lab: bool) -> list[Any]:
     parts = [{text.split("\n")[0]: entries(manual, text, Path())}
              for text in manual.read_text("utf8").split("\n## ")[1:]]
     lab = [{"Lab": "lab/"}] if with_lab else []
-    return [{"Home": "README.md"}, {"Contents": str(manual)}, *parts, {"Course": study}, *lab]
+    about = {"About": readme_page(with_lab)}
+    return [*lab, about, {"Contents": str(manual)}, *parts, {"Course": study}]
 
 
 def main(site: Path, with_lab: bool) -> None:
@@ -160,7 +170,8 @@ def main(site: Path, with_lab: bool) -> None:
         for folder in ("docs", "scenarios"):
             shutil.copytree(ROOT / folder, f"{work}/docs/{folder}")
         os.chdir(f"{work}/docs")
-        for name in ("README.md", "CONTRIBUTING.md", "tools/website/site.css"):
+        shutil.copy(ROOT / "README.md", readme_page(with_lab))
+        for name in ("CONTRIBUTING.md", "tools/website/site.css"):
             shutil.copy(ROOT / name, ".")
         Path("../mkdocs.yml").write_text(json.dumps({
             "site_name": "faultline", "nav": navigation(with_lab), "use_directory_urls": False,
@@ -173,6 +184,7 @@ def main(site: Path, with_lab: bool) -> None:
         os.remove("404.html")  # its links work only at a server's root
         if with_lab:
             run("node", "tools/website/lab.mjs", PROGRAM, MODULE, Path("lab").resolve())
+            Path("index.html").write_text(TO_THE_LAB, "utf8")
         for old in site.iterdir():
             shutil.rmtree(old) if old.is_dir() else old.unlink()
         manifest.write_text("\n".join(map(str, Path().rglob("*"))), "utf8")

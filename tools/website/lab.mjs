@@ -1,59 +1,50 @@
-// Writes the lab as static files: node lab.mjs PROGRAM MODULE_FOLDER OUT
+// Writes the lab for a web server, and as one file: node lab.mjs PROGRAM MODULE_FOLDER OUT
 import {execFileSync} from 'node:child_process';
 import {mkdirSync, readFileSync, writeFileSync} from 'node:fs';
-import {basename, dirname, extname, join} from 'node:path';
+import {basename, dirname, extname, join, resolve} from 'node:path';
 import {gzipSync} from 'node:zlib';
+
+import {build} from 'esbuild';
 
 import {readCourse} from '../lab/server/course.mjs';
 import {namedFiles} from '../lab/server/files.mjs';
 import {galleryPaths, readGallery, readParts, readPresets} from '../lab/server/gallery.mjs';
 import {contentPolicy} from '../lab/server/guards.mjs';
-import {generatedModules, hashOf, imports, tools} from '../lab/server/page.mjs';
+import {generatedModules, hashOf, tools} from '../lab/server/page.mjs';
 
 const [program, moduleFolder, out] = process.argv.slice(2);
 
-/** @param {string} path @param {string | Uint8Array} content */
-function write(path, content) {
-  mkdirSync(dirname(join(out, path)), {recursive: true});
-  writeFileSync(join(out, path), content);
-}
+/** @type {import('esbuild').Plugin} Replaces the modules that need a server or a build. */
+const replacements = {
+  name: 'static lab',
+  setup({onLoad, onResolve}) {
+    onLoad({filter: /page.backend\.mjs$/}, () => ({
+      contents: "export * from '../static/backend.mjs';",
+    }));
+    onLoad({filter: /course.aliases\.mjs$/}, () => ({
+      contents: generatedModules['course/aliases.mjs'](),
+    }));
+    onResolve({filter: /\/web\/(engine|module)\.mjs$/}, ({path}) => ({
+      path: resolve(moduleFolder, basename(path)),
+    }));
+  },
+};
 
-/** @param {string} path below tools/, where web/ stands for the module's folder */
-function read(path) {
-  if (path === 'lab/page/backend.mjs') return "export * from '../static/backend.mjs';";
-  if (path.startsWith('web/')) return readFileSync(join(moduleFolder, basename(path)));
-  return generatedModules[path]?.() ?? readFileSync(join(tools, extname(path) ? path : `${path}.js`));
-}
-
-/** The files that a script or a style sheet loads. @param {string} path @param {string} text */
-function dependencies(path, text) {
-  const references = path.endsWith('.css')
-    ? /(?:@import "|url\((?=\.))([^")]+)/g
-    : /\b(?:from|import|import\.meta\.resolve)[ (]?['"]([\w@./-]+)['"]/g;
-  return [...text.replace(/\/\*\*[^]*?\*\//g, '').matchAll(references)].flatMap(([, name]) => {
-    if (/^\.\.?\/|\.css$/.test(name)) return join(dirname(path), name);
-    return name in imports ? join(imports[name]) : [];
+/** @param {string} entry below tools/lab @param {import('esbuild').BuildOptions} [options] */
+async function bundle(entry, options) {
+  const {outputFiles = []} = await build({
+    entryPoints: [join(tools, 'lab', entry)],
+    nodePaths: [join(tools, 'report/node_modules')],
+    plugins: [replacements],
+    loader: {'.woff2': 'dataurl'},
+    format: 'esm',
+    bundle: true,
+    minify: true,
+    legalComments: 'none', // The packages hold the whole texts.
+    write: false,
+    ...options,
   });
-}
-
-/** Some servers know only .js as JavaScript. @param {string} path */
-const published = (path) => (extname(path) ? path.replace(/\.mjs$/, '.js') : `${path}.js`);
-
-/** Copies what the page loads, and maps its imports to the published names. */
-function writePage() {
-  const paths = new Set(['main.mjs', 'lab.css', 'icon.svg'].map((name) => `lab/page/${name}`));
-  const map = new Map(Object.entries(imports).map(([name, path]) => [name, published(path)]));
-  for (const path of paths) {
-    const content = read(path);
-    write(published(path), content);
-    if (published(path) !== path) map.set(`./${path}`, `./${published(path)}`);
-    for (const each of dependencies(path, String(content))) paths.add(each);
-  }
-  const importMap = JSON.stringify({imports: Object.fromEntries(map)});
-  const head = `<meta http-equiv="Content-Security-Policy" content="${contentPolicy(hashOf(importMap))}">
-<script type="importmap">${importMap}</script>`;
-  const html = String(read('lab/page/index.html'));
-  write('index.html', html.replace('main.mjs', published).replace('<!-- import map -->', head));
+  return outputFiles[0].text;
 }
 
 /** The gallery's scenarios and the files that they read, by id. */
@@ -66,14 +57,50 @@ function shippedFiles() {
   return Object.fromEntries(entries);
 }
 
-// A plain server compresses nothing, and some make the browser unpack a file named *.gz.
-const packedModule = gzipSync(read('web/module.wasm'), {level: 9});
-write('web/module.bin', packedModule);
 const schema = JSON.parse(String(execFileSync(program, ['schema'], {maxBuffer: Infinity})));
-write('site.json', JSON.stringify({
-  catalog: {schema, presets: readPresets(), parts: readParts(), course: readCourse()},
-  gallery: readGallery(),
-  shipped: shippedFiles(),
-  moduleBytes: packedModule.length,
-}));
-writePage();
+// A plain server compresses nothing, and some make the browser unpack a file named *.gz.
+const downloads = Object.entries({
+  'course.bin': JSON.stringify({
+    catalog: {schema, presets: readPresets(), parts: readParts(), course: readCourse()},
+    gallery: readGallery(),
+    shipped: shippedFiles(),
+  }),
+  // A page from file:// cannot start a worker that is a module.
+  'worker.bin': await bundle('static/worker.mjs', {
+    format: 'iife',
+    define: {'import.meta.url': '"file:///"'},
+  }),
+  'module.bin': readFileSync(join(moduleFolder, 'module.wasm')),
+}).map(([name, content]) => ({name, packed: gzipSync(content, {level: 9})}));
+const script = await bundle('static/main.mjs');
+const style = await bundle('page/lab.css');
+const icon = readFileSync(join(tools, 'lab/page/icon.svg'), 'base64');
+
+/** @param {string} head @param {string} [body] */
+function page(head, body = '') {
+  const policy = contentPolicy(hashOf(script), true);
+  return readFileSync(join(tools, 'lab/page/index.html'), 'utf8').replace(
+    /<link rel="icon"[^]*<\/head>([^]*)<\/body>/,
+    (_, notice) => `<meta http-equiv="Content-Security-Policy" content="${policy}">
+<link rel="icon" href="data:image/svg+xml;base64,${icon}">
+<style>${style}</style>${head}</head>${notice}${body}</body>`,
+  );
+}
+
+const embedded = downloads.map(
+  ({name, packed}) =>
+    `<script type="text/plain" id="${name}">${packed.toString('base64')}</script>`,
+);
+mkdirSync(out, {recursive: true});
+for (const {name, packed} of downloads) writeFileSync(join(out, name), packed);
+writeFileSync(join(out, 'lab.js'), script);
+const withoutServer =
+  '<p>Without a web server, open <a href="faultline.html">faultline.html</a>.</p>';
+writeFileSync(
+  join(out, 'index.html'),
+  page('<script type="module" src="lab.js"></script>', withoutServer),
+);
+writeFileSync(
+  join(out, 'faultline.html'),
+  page('', `${embedded.join('\n')}<script type="module">${script}</script>`),
+);

@@ -31,16 +31,14 @@ void add_sales_caveat(ScenarioDraft& draft, ServiceSettings& service) {
         store.parameter("replication") != ParameterValue(std::string("asynchronous"))) {
       return;
     }
+    constexpr std::string_view of_locks =
+        " in this run, but one can: {} replicates asynchronously, so a new leader may grant a lock "
+        "again while its holder still works";
+    constexpr std::string_view of_sales =
+        R"( A failover of {} loses the sales within its replication lag, which is only the )"
+        R"(network's unless "ship_delay" is set.)";
     parameters.sales_caveat =
-        step.locks
-            ? fmt::format(
-                  " in this run, but one can: {} replicates asynchronously, so a new leader may "
-                  "grant a lock again while its holder still works",
-                  store.name)
-            : fmt::format(
-                  R"( A failover of {} loses the sales within its replication lag, which is only the )"
-                  R"(network's unless "ship_delay" is set.)",
-                  store.name);
+        fmt::format(fmt::runtime(step.locks ? of_locks : of_sales), store.name);
   });
 }
 

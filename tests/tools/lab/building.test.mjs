@@ -4,7 +4,15 @@ import {join} from 'node:path';
 import {after, before, test} from 'node:test';
 
 import {readEntries} from '../../../tools/course/entries.mjs';
-import {closeBrowser, needsServer, openPage, root, startLab, withState} from './lab.mjs';
+import {
+  closeBrowser,
+  needsModules,
+  needsServer,
+  openPage,
+  root,
+  startLab,
+  withState,
+} from './lab.mjs';
 
 let lab;
 let page;
@@ -26,8 +34,8 @@ async function findings(picture) {
 }
 
 async function type(line) {
-  await page.getByLabel('or type one').fill(line);
-  await click('Run');
+  await page.getByRole('searchbox').fill(line);
+  await click('Go');
 }
 
 before(async () => {
@@ -166,29 +174,43 @@ test("a lesson's name opens its section, when typed", async () => {
   await page.waitForURL(/open=replication%23/);
 });
 
-test('each command of faultline lessons leads to its section, or to its scenario', async () => {
-  const astray = await page.evaluate(async (entries) => {
-    const {readLine} = await import('./lab/page/panels/start.mjs');
-    const sections = (await import('./lab/page/lesson/entry.mjs')).allSections();
-    const gallery = await (await import('./lab/page/api.mjs')).getGallery();
-    return entries.filter(({id, name}) => {
-      const {file, place} = readLine(`faultline run ${name}`, gallery);
-      return !file || place?.id !== sections.find((each) => each.id === id)?.id;
-    });
-  }, readEntries(join(root, 'scenarios')));
-  assert.deepEqual(astray.map(({name}) => name), []);
-});
+test(
+  'each command of faultline lessons leads to its section, or to its scenario',
+  needsModules,
+  async () => {
+    const astray = await page.evaluate(
+      async (entries) => {
+        const {readLine} = await import('./lab/page/panels/start.mjs');
+        const sections = (await import('./lab/page/lesson/entry.mjs')).allSections();
+        const gallery = await (await import('./lab/page/api.mjs')).getGallery();
+        return entries.filter(({id, name}) => {
+          const {file, place} = readLine(`faultline run ${name}`, gallery);
+          return !file || place?.id !== sections.find((each) => each.id === id)?.id;
+        });
+      },
+      readEntries(join(root, 'scenarios')),
+    );
+    assert.deepEqual(
+      astray.map(({name}) => name),
+      [],
+    );
+  },
+);
 
 test('a typed lesson keeps its section and its folder with options', async () => {
   for (const line of ['cache/write-back --lesson --load 0.1x', 'cache/write-back --load 0.1x']) {
     await click('Gallery');
     await type(line);
-    await page.waitForURL(/open=cache%23write-through-vs-write-back/);
+    await page.waitForURL(/#design=/);
+    assert.match(
+      await state(({lesson}) => lesson.value.section.id),
+      /#write-through-vs-write-back/,
+    );
     assert.deepEqual((await scenario()).workloads.safely.arrivals, {poisson: '50/s'});
   }
   await click('Gallery');
   await type('atomic_commit/deadlock --seed 2');
-  await page.waitForURL(/open=atomic_commit/);
+  await page.waitForURL(/#design=/);
   await findings();
   assert.equal((await result()).seed, 2);
   await click('Gallery');

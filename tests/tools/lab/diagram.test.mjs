@@ -4,9 +4,9 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 
 import {failover} from '../report/architecture_runs.mjs';
-import {closeBrowser, openPage, startLab} from './lab.mjs';
+import {closeBrowser, needsModules, openPage, startLab} from './lab.mjs';
 
-test('the live diagram', async (t) => {
+test('the live diagram', needsModules, async (t) => {
   const lab = await startLab();
   t.after(() => Promise.all([closeBrowser(), lab.stop()]));
   const page = await openPage(lab.url, {bare: true});

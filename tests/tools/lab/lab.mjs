@@ -17,6 +17,7 @@ export const program = resolve(
 export const site = process.env.FAULTLINE_SITE;
 /** The options of a test that a static site cannot pass. @param {string} reason */
 export const needsServer = (reason) => ({skip: Boolean(site) && `needs the server: ${reason}`});
+export const needsModules = needsServer('a bundle hides its modules');
 
 /** A plain file server under a sub-path. Like some real ones, it has no type for .mjs or .wasm. */
 export async function serveSite(folder) {
@@ -106,12 +107,15 @@ export async function openPage(url, {dark = false, bare = false} = {}) {
     const isCode = ['script', 'stylesheet'].includes(response.request().resourceType());
     if (isCode && response.status() >= 400) fail(`${response.status()} ${response.url()}`);
   });
-  if (bare) await page.route('**/page/main.*js', (route) => route.abort(), {times: 1});
+  if (bare) await page.route('**/page/main.mjs', (route) => route.abort(), {times: 1});
   await page.goto(url);
   return page;
 }
 
-const importState = "import('./lab/page/state.mjs')";
+/** An expression for a promise of the page's module. A bundle has only api and state. */
+export const importing = (name) =>
+  `Promise.resolve(globalThis.labModules?.${name} ?? import('./lab/page/${name}.mjs'))`;
+const importState = importing('state');
 /** A handle of the page's state module, until the next navigation. @param {any} page */
 export const stateOf = (page) => page.evaluateHandle(importState);
 /** Calls `use` in the page, on that module. @param {any} page @param {Function | string} use */

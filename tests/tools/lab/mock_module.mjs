@@ -19,7 +19,7 @@ export function mockModule(t) {
   const folder = mkdtempSync(join(tmpdir(), 'module-'));
   t.after(() => rmSync(folder, {recursive: true}));
   writeFileSync(join(folder, 'module.wasm'), '\0asm\x01\0\0\0');
-  writeFileSync(join(folder, 'module.mjs'), '');
+  writeFileSync(join(folder, 'module.mjs'), 'export default null;');
   writeFileSync(join(folder, 'engine.mjs'), `export ${runProgram}`);
   return folder;
 }

@@ -67,8 +67,7 @@ describe('panels', () => {
     await page.getByRole('searchbox').fill('xyzzy');
     assert.match(await textOf('.task-empty'), /No scenario matches/);
     await page.getByRole('searchbox').fill('SHED challenges');
-    await page.keyboard.press('Tab');
-    await page.keyboard.press('Enter');
+    await page.locator('#gallery-challenges .gallery-card').press('Enter');
     await page.locator('.challenge').waitFor();
     assert.equal((await result()).scenario, 'Shed the load');
   });
@@ -116,9 +115,14 @@ describe('panels', () => {
   it('capacity can be cancelled, and finds 1 / 20 ms', async () => {
     await load(design({api: server}, 30));
     await page.emulateMedia({colorScheme: 'dark'});
-    const request = site ? '**/web/module.js' : '**/api/**';
-    await page.route(request, () => {}, {times: 1}); // keeps the search pending
-    await Promise.all([page.waitForRequest(request), button('Capacity').click()]);
+    // Either keeps the search pending.
+    if (site) {
+      await page.evaluate(() => {
+        const {postMessage} = Worker.prototype;
+        Worker.prototype.postMessage = () => (Worker.prototype.postMessage = postMessage);
+      });
+    } else await page.route('**/api/**', () => {}, {times: 1});
+    await Promise.all([page.waitForEvent(site ? 'worker' : 'request'), button('Capacity').click()]);
     await page.locator('.sheet progress').waitFor();
     const ended = site ? once(page.workers().at(-1), 'close') : page.waitForEvent('requestfailed');
     await Promise.all([ended, button('Cancel').click()]);

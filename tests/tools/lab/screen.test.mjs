@@ -4,7 +4,15 @@ import {readFileSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {after, before, test} from 'node:test';
 
-import {closeBrowser, needsServer, openPage, site, startLab, withState} from './lab.mjs';
+import {
+  closeBrowser,
+  needsModules,
+  needsServer,
+  openPage,
+  site,
+  startLab,
+  withState,
+} from './lab.mjs';
 
 // One core at 10 ms a request carries 100 requests/s.
 const shop = `{
@@ -111,7 +119,7 @@ fromShop('a fault that an edit overtakes is refused with a message', async () =>
   });
   assert.match(await words(page.locator('.toast')), /Add it again/);
   assert.equal(await faults(), undefined);
-});
+}, needsModules);
 
 fromShop('a zone and a call are slowed', async () => {
   await part('us-east-1/c').click({position: {x: 8, y: 8}});

@@ -25,7 +25,7 @@ const done = () => page.waitForSelector('body[data-state=done]');
 
 async function follow(fragment) {
   await page.goto(lab.url + fragment);
-  await page.waitForFunction('location.hash.startsWith("#open=")');
+  await page.waitForFunction('history.state');
 }
 
 /** Each page has a profile of its own. */
@@ -146,7 +146,8 @@ test('unsaved work survives a reload after its lesson or its file was renamed', 
   const mine = await text();
   const key = new URL(lab.url).pathname;
   for (const file of ['quorum/overlap.json', 'gone.json']) {
-    await page.goto(`${lab.url}lab/page/icon.svg`); // It has the lab's storage, but not its code.
+    // It has the lab's storage, but does not run its code.
+    await page.goto(lab.url + (site ? 'lab.js' : 'lab/page/icon.svg'));
     await page.evaluate(([key, file]) => {
       const saved = JSON.parse(sessionStorage[key]);
       sessionStorage[key] = JSON.stringify({...saved, place: 'quorum#gone', file});
@@ -168,10 +169,52 @@ test('the frozen link to a changed lesson opens in that lesson', async () => {
 
 test('a link can be pasted', async () => {
   await click('Gallery');
-  await page.getByLabel('paste a link').fill(lab.url + frozen);
-  await click('Run');
+  await page.getByRole('searchbox').fill(lab.url + frozen);
+  await click('Go');
   await done();
   assert.equal(await text(), shop);
+});
+
+test('the address holds a typed design and its edits, for Back and for a bookmark', async () => {
+  await click('Gallery');
+  await page.getByRole('searchbox').fill('etcd --duration 5s --load 10/s');
+  await click('Go');
+  await done();
+  await state(({edit}) => edit(['name'], 'Mine'));
+  await page.waitForURL(({hash}) => hash.includes('=1.') && unpack(hash).text.includes('Mine'));
+  const [mine, {hash}, asked] = [await text(), new URL(page.url()), questions];
+  await page.reload();
+  await done();
+  assert.deepEqual([await text(), questions], [mine, asked]);
+  await click('Gallery');
+  await page.getByRole('searchbox').waitFor();
+  await page.goBack();
+  await page.getByRole('heading', {name: 'Mine'}).waitFor();
+  await openAfresh(hash);
+  assert.equal(await text(), mine);
+});
+
+test('on a phone, a typed design breaks by buttons that stay in the window', async () => {
+  await page.setViewportSize({width: 360, height: 640});
+  const fits = async (name) => {
+    const {x, y, width, height} = await page.getByRole('button', {name, exact: true}).boundingBox();
+    assert.ok(x >= 0 && x + width <= 360 && y >= 0 && y + height <= 640 && height >= 40, name);
+  };
+  for (const name of ['Crash a node', 'Partition']) {
+    await done();
+    await fits(name);
+    const before = await text();
+    await click(name);
+    await page.waitForURL(({hash}) => unpack(hash).text !== before);
+  }
+  const {faults} = await state(({scenario}) => scenario.value);
+  assert.deepEqual(faults.map(({crash, partition}) => crash ?? partition.flat()), [
+    'db/leader',
+    ['us-east-1/a', 'rest'],
+  ]);
+  await state(({selection}) => (selection.value = {kind: 'node', name: 'db/1', service: 'db'}));
+  await fits('Restart');
+  assert.equal(await page.evaluate('document.documentElement.scrollWidth'), 360);
 });
 
 test('a lesson runs at 390 px, and its link gives the same numbers in a fresh profile', async () => {

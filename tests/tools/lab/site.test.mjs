@@ -12,7 +12,7 @@ import {mockModule} from './mock_module.mjs';
 
 /** Runs in the page: follows every link inside `base`, and returns those that lead nowhere. */
 async function crawl(base) {
-  const [links, pages, dead] = [new Set([base]), new Map(), []];
+  const [links, pages, dead] = [new Set([base, `${base}about.html`]), new Map(), []];
   for (const link of links) {
     const [url, anchor] = link.replace(/#open=.*/, '').split('#');
     if (!pages.has(url)) {
@@ -46,7 +46,10 @@ test('the static site', async (t) => {
   const {url: base, stop} = await serveSite(site);
   t.after(() => closeBrowser().finally(stop));
   const page = await openPage(base);
+  await page.getByRole('link', {name: 'Manual'}).click();
+  await page.waitForURL(`${base}docs/index.html`);
   assert.deepEqual(await page.evaluate(crawl, base), []);
+  assert.doesNotMatch(readFileSync(join(site, '.faultline-site'), 'utf8'), /node_modules/);
   const outside = [];
   await page.route(({href}) => !href.startsWith(base), (route) => {
     outside.push(route.request().url());
@@ -62,7 +65,7 @@ test('the static site', async (t) => {
   }
   await page.setViewportSize({width: 375, height: 667});
   const overflow = () => page.locator('html').evaluate((html) => html.scrollWidth - 375);
-  for (const path of ['', 'docs/reference/models/quorum.html', 'scenarios/cap/']) {
+  for (const path of ['about.html', 'docs/reference/models/quorum.html', 'scenarios/cap/']) {
     await page.goto(base + path);
     assert.equal(await overflow(), 0, path);
   }

@@ -5,15 +5,16 @@ import {once} from 'node:events';
 import {readFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {test} from 'node:test';
+import {pathToFileURL} from 'node:url';
 import {gzipSync} from 'node:zlib';
 
 import {
-  closeBrowser, openPage, program, root, serveSite, site, startLab, withState,
+  closeBrowser, importing, openPage, program, root, serveSite, site, startLab, withState,
 } from './lab.mjs';
 import {mockModule} from './mock_module.mjs';
 
 let page;
-const api = (use) => page.evaluate(`import('./lab/page/api.mjs').then(${use})`);
+const api = (use) => page.evaluate(`${importing('api')}.then(${use})`);
 const state = (use) => withState(page, use);
 
 test('with a mock module', async (t) => {
@@ -34,6 +35,21 @@ test('with a mock module', async (t) => {
     assert.deepEqual(await validate('answer'), await validate('answer'), 'from the cache');
     assert.equal(await progress.count(), 0);
   });
+
+  await t.test(
+    'the one file shows recorded values without a simulator, and says what is missing',
+    async () => {
+      const old = await openPage('about:blank');
+      await old.addInitScript('delete globalThis.WebAssembly');
+      await old.goto(`${pathToFileURL(folder)}/faultline.html#open=quorum%23r--w--n`);
+      await old.getByText('This browser lacks WebAssembly.').first().waitFor();
+      await old.locator('.lesson-figure svg').waitFor();
+      const {cases} = await withState(old, ({lesson}) => lesson.value.section);
+      const recorded = cases.flatMap(({cells}) => cells.map(({text}) => text));
+      assert.deepEqual(await old.locator('.cases:has(.recorded) td b').allTextContents(), recorded);
+      await old.close();
+    },
+  );
 
   await t.test('a lack of memory has a message, and a problem its place', async () => {
     await assert.rejects(validate('allocate'), /RangeError.*smaller scenario/);
@@ -77,16 +93,22 @@ test('with the real module', {skip: !site && 'needs tools/test --web'}, async (t
   const done = () => page.waitForSelector('body[data-state=done]');
   const id = 'atomic_commit/deadlock.json';
 
-  await t.test('the first result takes at most 6 MB gzipped, all from the site', async () => {
-    const loaded = new Set();
-    page.on('request', (request) => loaded.add(request.url().replace(lab.url, '') || 'index.html'));
-    await page.goto(`${lab.url}#open=${id}`);
-    await done();
-    let bytes = 0;
-    for (const path of loaded) bytes += gzipSync(readFileSync(join(site, 'lab', path))).length;
-    t.diagnostic(`${bytes} bytes in ${loaded.size} files`);
-    assert.ok(loaded.has('web/module.bin') && bytes <= 6e6, `${bytes} bytes`);
-  });
+  await t.test(
+    'the first result takes at most 20 requests and 6 MB gzipped, all from the site',
+    async () => {
+      const loaded = new Set();
+      page.on('request', (request) => {
+        if (/^http/.test(request.url()))
+          loaded.add(request.url().replace(lab.url, '') || 'index.html');
+      });
+      await page.goto(`${lab.url}#open=${id}`);
+      await done();
+      let bytes = 0;
+      for (const path of loaded) bytes += gzipSync(readFileSync(join(site, 'lab', path))).length;
+      t.diagnostic(`${bytes} bytes in ${loaded.size} files`);
+      assert.ok(loaded.has('module.bin') && loaded.size <= 20 && bytes <= 6e6, `${bytes} bytes`);
+    },
+  );
 
   await t.test('a run that exhausts the memory has a message, and the next run works', async () => {
     const crowd = readFileSync(join(root, 'tests/tools/web/crowd.json'), 'utf8');

@@ -3,7 +3,7 @@
 import {parseTimeSeries} from '../../report/series_csv.mjs';
 import * as backend from './backend.mjs';
 
-export {getCatalog, getGallery, isStatic, loading} from './backend.mjs';
+export {getCatalog, getGallery, isStatic, loading, manual} from './backend.mjs';
 
 /**
  * @typedef {{id: string, text: string}} Job

@@ -3,6 +3,8 @@
 import {signal} from '@preact/signals';
 
 export const isStatic = false;
+/** The address of the manual, if it stands beside the lab. */
+export const manual = '';
 /** The fraction of the simulator that has arrived, while it is downloaded. */
 export const loading = signal(/** @type {number | null} */ (null));
 

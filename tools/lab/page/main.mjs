@@ -88,10 +88,12 @@ effect(() => {
   document.title = file.value ? `${file.value.name} · faultline lab` : 'faultline lab';
 });
 
-await state.attempt(async () => {
+try {
   state.catalog.value = await getCatalog();
   course.value = state.catalog.value.course;
-  await restorePlace(state.catalog.value.initial);
-});
-document.body.replaceChildren();
-render(html`<${Lab} />`, document.body);
+  await state.attempt(() => restorePlace(state.catalog.value.initial));
+  document.body.replaceChildren();
+  render(html`<${Lab} />`, document.body);
+} catch (/** @type {any} */ error) {
+  document.querySelector('.toast')?.replaceChildren(error.message);
+}

@@ -1,13 +1,15 @@
-// Keeps the place: the address names what is open, and the tab's storage has the rest for a reload.
-import {batch, computed, effect} from '@preact/signals';
+// Keeps the place: the address names or holds what is open, and the tab's storage has the rest for
+// a reload.
+import {batch, computed, effect, untracked} from '@preact/signals';
 
 import {allSections, chosenRows, openSection, placeOf} from './lesson/entry.mjs';
 import {anomalyKind, mechanismView} from './mechanisms/index.mjs';
 import {solvedIds} from './panels/challenge.mjs';
-import {openScenario, query} from './panels/gallery.mjs';
+import {openScenario} from './panels/gallery.mjs';
+import {query} from './panels/start.mjs';
 import {chosenCharts} from './screen/charts.mjs';
-import {decodeLink, isLink} from './share/link.mjs';
-import {openDesign} from './share/opening.mjs';
+import {decodeLink, encodeLink, isLink} from './share/link.mjs';
+import {currentDesign, openDesign} from './share/opening.mjs';
 import * as state from './state.mjs';
 import {tryStorage} from './storage.mjs';
 
@@ -20,7 +22,26 @@ const gallery = 'gallery';
 const place = computed(() => state.lesson.value?.section.id ?? state.file.value?.id ?? gallery);
 const placeInAddress = () => new URLSearchParams(location.hash.slice(1)).get('open');
 const address = () => `#${new URLSearchParams({open: place.value})}`;
-const correctAddress = () => history.replaceState(null, '', address());
+/** Browsers limit how often a page may change its address. */
+const addressMilliseconds = 300;
+let addressTimer = 0;
+let isFollowing = false;
+
+/** An edited design that has no file of its own goes into the address as a link. */
+function correctAddress() {
+  const write = (/** @type {string} */ fragment) => {
+    history.replaceState({place: place.value}, '', fragment);
+    remember();
+  };
+  clearTimeout(addressTimer);
+  addressTimer = 0;
+  if (!state.isEdited.value || state.file.value?.writable) return write(address());
+  const timer = (addressTimer = window.setTimeout(async () => {
+    // A text that is no JSON has no link, and the address keeps the last one.
+    const link = await currentDesign().then(encodeLink).catch(() => location.hash);
+    if (timer === addressTimer) write(link);
+  }, addressMilliseconds));
+}
 
 /** @param {string} id @param {string[][]} [runs] of a section */
 export function goTo(id, runs) {
@@ -31,15 +52,19 @@ export function goTo(id, runs) {
 
 /** Opens the place or the shared design that the address names. */
 async function followAddress() {
+  isFollowing = true;
+  addressTimer = 0;
   if (isLink(location.hash)) await state.attempt(() => decodeLink(location.hash).then(openDesign));
   else await goTo(placeInAddress() ?? gallery);
+  isFollowing = false;
+  history.replaceState({place: place.value}, '');
   correctAddress();
 }
 
 function remember() {
   const {file, lesson, text, time, hasOwnEdits} = state;
   const {id, version} = file.value ?? {};
-  const opened = {place, runs: lesson.value?.runs, file: id, version};
+  const opened = {place, runs: lesson.value?.runs, file: id, version, address: location.hash};
   const json = JSON.stringify({...opened, text, hasOwnEdits, time: time.peek(), ...kept});
   tryStorage(() => sessionStorage.setItem(location.pathname, json));
 }
@@ -50,10 +75,11 @@ export async function restorePlace(initial) {
   const wanted = placeInAddress() ?? taught?.id ?? initial ?? gallery;
   const saved = JSON.parse(tryStorage(() => sessionStorage.getItem(location.pathname)) ?? '{}');
   // Unsaved work comes back first, so that another address has to ask before it replaces the work.
-  const id = saved.hasOwnEdits ? saved.place : wanted;
+  const isOwnLink = isLink(location.hash) && saved.address === location.hash;
+  const id = saved.hasOwnEdits || isOwnLink ? saved.place : wanted;
   await goTo(id, saved.place === id ? saved.runs : taught?.runs);
   const {version, writable} = state.file.value ?? {};
-  const isCurrent = saved.version === version || (saved.hasOwnEdits && !writable);
+  const isCurrent = saved.version === version || ((saved.hasOwnEdits || isOwnLink) && !writable);
   if (saved.place === place.value && isCurrent) {
     batch(() => {
       for (const [name, each] of Object.entries(kept)) each.value = saved[name];
@@ -70,11 +96,15 @@ export async function restorePlace(initial) {
     tab.value = 'Settings';
     state.toast(`Your unsaved work is back, but ${saved.place} could not be opened.`);
   }
-  if (isLink(location.hash) || (placeInAddress() ?? id) !== id) await followAddress();
-  else correctAddress();
+  const asksForAnother = isLink(location.hash) ? !isOwnLink : (placeInAddress() ?? id) !== id;
+  if (asksForAnother) await followAddress();
+  else history.replaceState({place: place.value}, '');
   effect(() => {
-    if (place.value === placeInAddress() || isLink(location.hash)) return;
-    history.pushState(null, '', address());
+    void [place.value, state.text.value, comparison.value, state.file.value];
+    if (isFollowing) return;
+    if (place.value !== history.state?.place)
+      history.pushState({place: place.value}, '', address());
+    untracked(correctAddress);
   });
   addEventListener('popstate', followAddress);
   effect(remember); // A tab that crashes, or that a phone discards, gets no pagehide.

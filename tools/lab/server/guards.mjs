@@ -5,15 +5,19 @@ import {Refusal} from './errors.mjs';
 
 const loopbackNames = ['127.0.0.1', 'localhost'];
 
-/** Lets the page load only its own files. @param {string} importMapHash */
-export const contentPolicy = (importMapHash) =>
+/**
+ * Lets the page load only its own files.
+ * @param {string} scriptHash @param {boolean} [isBundled]  The page holds some of those files.
+ */
+export const contentPolicy = (scriptHash, isBundled = false) =>
   [
     "default-src 'none'",
-    `script-src 'self' 'unsafe-eval' '${importMapHash}'`, // Vega compiles its expressions
+    `script-src 'self' 'unsafe-eval' '${scriptHash}'`, // Vega compiles its expressions
     "style-src 'self' 'unsafe-inline'",
     "img-src 'self' data: blob:",
-    "font-src 'self'",
-    "connect-src 'self'",
+    ...(isBundled
+      ? ['font-src data:', "connect-src 'self' data:", 'worker-src blob:']
+      : ["font-src 'self'", "connect-src 'self'"]),
     "base-uri 'none'",
     "form-action 'none'",
   ].join('; ');

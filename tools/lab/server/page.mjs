@@ -25,7 +25,7 @@ const libraries = {
 };
 
 /** @type {Record<string, string>} */
-export const imports = {
+const imports = {
   '@dagrejs/dagre': './report/node_modules/@dagrejs/dagre/dist/dagre.esm.js',
   vega: './lab/page/bundles/vega.mjs',
   'vega-lite': './lab/page/bundles/vega-lite.mjs',

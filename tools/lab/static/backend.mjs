@@ -4,19 +4,16 @@ import {Cache} from '../server/cache.mjs';
 import {commandFor, doneLine, errorLine, isProgress, wordsFor} from '../server/commands.mjs';
 import {failureOf, tooLarge, tooLong} from '../server/errors.mjs';
 import {limits} from '../server/limits.mjs';
-import {cannotLoad, compiledModule, site} from './download.mjs';
+import {cannotLoad, isOneFile, simulator, site} from './download.mjs';
 import {find} from './files.mjs';
 
 export {loading} from './download.mjs';
 export {getGallery, readFile, saveFile} from './files.mjs';
 export const isStatic = true;
+export const manual = isOneFile ? '' : '../docs/index.html';
 export const getCatalog = async () => ({...(await site).catalog, initial: null});
 
 const shippedFolder = '/share/faultline/scenarios/';
-const scripts = {
-  engine: import.meta.resolve('../../web/engine.mjs'),
-  module: import.meta.resolve('../../web/module.mjs'),
-};
 /** @type {Cache<string>} */
 const cache = new Cache(limits.cacheBytes);
 
@@ -25,9 +22,9 @@ const cache = new Cache(limits.cacheBytes);
  * @param {object} run @param {AbortSignal} [signal]
  */
 async function* messagesOfWorker(run, signal) {
-  const compiled = await compiledModule();
+  const {compiled, script} = await simulator();
   signal?.throwIfAborted();
-  const worker = new Worker(import.meta.resolve('./worker.mjs'), {type: 'module'});
+  const worker = new Worker(script);
   const reader = new ReadableStream({
     start(queue) {
       worker.onmessage = ({data}) => queue.enqueue(data);
@@ -36,7 +33,7 @@ async function* messagesOfWorker(run, signal) {
     },
   }).getReader();
   try {
-    worker.postMessage({...run, scripts, compiled});
+    worker.postMessage({...run, compiled});
     for (;;) yield (await reader.read()).value;
   } finally {
     worker.onmessage = null;

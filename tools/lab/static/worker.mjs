@@ -1,10 +1,13 @@
-// A Web Worker that runs one command. Import maps do not apply here, so the page sends addresses.
-onmessage = async ({data: {scripts, outputs, ...run}}) => {
+// A Web Worker that runs one command.
+import {runProgram} from '../../web/engine.mjs';
+// @ts-expect-error: The WebAssembly build writes this module.
+import createModule from '../../web/module.mjs';
+
+onmessage = async ({data: {outputs, ...run}}) => {
   try {
-    const [engine, module] = await Promise.all([import(scripts.engine), import(scripts.module)]);
-    const {status, files} = await engine.runProgram({
+    const {status, files} = await runProgram({
       ...run,
-      createModule: module.default,
+      createModule,
       onOutput: (/** @type {string} */ line) => postMessage({line}),
       onError: (/** @type {string} */ line) => postMessage({line, isError: true}),
     });

@@ -1,10 +1,11 @@
 // The top of a lesson's screen: its question, and its table with the values of the current run.
+import {computed} from '@preact/signals';
 import {html} from 'htm/preact';
 
 import {InputError} from '../../../course/errors.mjs';
 import {fillTemplate, subjectOf} from '../../../course/metrics.mjs';
 import {Metrics, showAnomaly} from '../screen/metrics.mjs';
-import {comparison, isEdited, isFocused, lanes, lesson} from '../state.mjs';
+import {comparison, isEdited, isFocused, lanes, lesson, variants} from '../state.mjs';
 import {isApplied, laneOf, showCell} from './entry.mjs';
 import {withCode} from './notes.mjs';
 import {colorOf, panes} from './panes.mjs';
@@ -14,9 +15,14 @@ import {colorOf, panes} from './panes.mjs';
  * @typedef {import('./entry.mjs').Cell} Cell
  */
 
+/** The table holds the lesson's recorded values, until the first run of each lane has ended. */
+export const isRecorded = computed(
+  () => !isEdited.value && variants.value.some((_, i) => !lanes[i].finished.value),
+);
+
 /** Of the run on the stage; of any other, as the lesson prints it. @param {Cell | null} cell */
 function valueOf(cell) {
-  if (!cell || laneOf(cell.run) < 0) return cell?.text ?? '';
+  if (!cell || laneOf(cell.run) < 0 || isRecorded.value) return cell?.text ?? '';
   // The lab runs only one of the trials.
   if (!isEdited.value && cell.run.some((word) => word.startsWith('--trials'))) return cell.text;
   const run = lanes[laneOf(cell.run)].finished.value;
@@ -113,8 +119,9 @@ function Cases({section}) {
   /** @param {number} i */
   const maxOf = (i) =>
     Math.max(...rows.flatMap(({values}) => [numberIn(values[i]), /%/.test(values[i]) ? 100 : 0]));
+  const corner = isRecorded.value ? html`<b class="chip recorded">recorded</b>` : section.corner;
   return html`<div class="cases"><table>
-    <thead><tr>${[section.corner, ...section.metrics].map((name) => html`<th>${name}</th>`)}</tr></thead>
+    <thead><tr>${[corner, ...section.metrics].map((name) => html`<th>${name}</th>`)}</tr></thead>
     <tbody>${rows.map(
       ({label, cells, first, index, lane, values}) => html`<tr style=${{'--case': colorOf(index)}}
         onClick=${() => showCell(section, first, lane < 0)}>
@@ -143,7 +150,9 @@ function answerOf({answer, changes}) {
 /** @param {{section: Section}} props */
 export const Board = ({section}) => html`
   <section class="scoreboard board" aria-label="Question and results">
-    <div class="question"><h2>${section.question || section.title}</h2><p>${answerOf(section)}</p></div>
+    <div class="question">
+      <h2>${section.question || section.title}</h2><p>${answerOf(section)}</p>
+    </div>
     <${fitsTable(section) && !('store' in (comparison.value ?? {})) ? Cases : Metrics}
       section=${section} />
   </section>`;

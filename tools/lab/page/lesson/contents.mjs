@@ -72,13 +72,24 @@ export function search(query, hasScenarios) {
   return {refusal, terms, found: firstOfEach(found, 'id').slice(0, maxMatches)};
 }
 
-/** A design has no section in the lab, so its scenario opens. @param {import('../../../course/entries.mjs').Entry} entry */
-function entryCard({id, label, name}) {
+/** @typedef {import('../../../course/entries.mjs').Entry} Entry */
+
+/** A design has no section in the lab, so its scenario opens. @param {Entry} entry */
+function openEntry({id, name}) {
   const section = allSections().find((each) => each.id === id);
   const [path] = name.split(' ');
   const file = `${/^designs\/[^/]+$/.test(path) ? `${path}/${path.split('/')[1]}` : path}.json`;
-  return section ? card(section) : html`<button key=${id} class="gallery-card" data-id=${id}
-    onClick=${() => openScenario(file)}><strong>${label}</strong></button>`;
+  return section ? study(section) : openScenario(file);
+}
+
+/** @param {string} query */
+export const openFirst = (query) => search(query, false).found.slice(0, 1).forEach(openEntry);
+
+/** @param {Entry} entry */
+function entryCard(entry) {
+  const section = allSections().find(({id}) => id === entry.id);
+  return section ? card(section) : html`<button key=${entry.id} class="gallery-card"
+    data-id=${entry.id} onClick=${() => openEntry(entry)}><strong>${entry.label}</strong></button>`;
 }
 
 /** @param {ReturnType<typeof search>} props */

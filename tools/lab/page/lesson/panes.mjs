@@ -59,6 +59,7 @@ export const roomForFigure = computed(() => {
     const run = lanes[i].finished.peek() ?? lanes[i].run.peek();
     return {run, pane: panes.peek()[i]};
   });
+  if (!shown[0].run?.architecture) return 0.44; // The recorded chart needs no simulator.
   /** @type {(share: number, height: number) => boolean} */
   const fit = (share, height) => {
     const width = (1256 * (1 - share)) / shown.length - 30;

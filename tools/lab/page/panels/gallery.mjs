@@ -1,9 +1,8 @@
 // The first page: a new design, the course's first entries, places to play, then every scenario.
-import {signal} from '@preact/signals';
 import {html} from 'htm/preact';
 import {useState} from 'preact/hooks';
 
-import {getGallery} from '../api.mjs';
+import {getGallery, manual} from '../api.mjs';
 import {applyEdit} from '../editor/text.mjs';
 import {CoreEntries, FoundEntries, Lessons, search} from '../lesson/contents.mjs';
 import {course} from '../lesson/entry.mjs';
@@ -11,15 +10,13 @@ import {PredictionSwitch} from '../lesson/prediction.mjs';
 import {openFile} from '../state.mjs';
 import {solvedIds} from './challenge.mjs';
 import {Sketch} from './sketch.mjs';
-import {Start} from './start.mjs';
+import {isLine, query, Start} from './start.mjs';
 import {useTask} from './task.mjs';
 
 /**
  * @typedef {{id: string, group: string, topic: string, name: string, description: string,
  *   services: string[]}} Entry
  */
-
-export const query = signal('');
 
 /** @type {Record<string, object>} The top-level values with which cards open these scenarios. */
 const setups = {
@@ -100,10 +97,11 @@ function Cards({entries, folds}) {
 
 export function Gallery() {
   const {value, error} = useTask(() => getGallery(), []);
-  const words = query.value.toLowerCase().split(/\s+/).filter(Boolean);
+  const asked = isLine(query.value) ? '' : query.value;
+  const words = asked.toLowerCase().split(/\s+/).filter(Boolean);
   const browsing = words.length === 0;
   const found = /** @type {Entry[]} */ (value ?? []).filter((each) => matches(each, words));
-  const inCourse = search(query.value, found.length > 0);
+  const inCourse = search(asked, found.length > 0);
   const section = (/** @type {string[]} */ [group, title, about]) => {
     const entries = found.filter((each) => each.group === group);
     if (entries.length === 0) return null;
@@ -124,12 +122,12 @@ export function Gallery() {
         <h1>faultline <span>lab</span></h1>
         <p>Build a system, break it, and see why it fails.</p>
       </div>
-      ${browsing && html`<nav aria-label="Sections">${groups.map(jump)}<${PredictionSwitch} /></nav>`}
-      <input type="search" aria-label="Search scenarios" placeholder="Search: PACELC, quorum, kafka…"
-        value=${query.value}
-        onInput=${(/** @type {any} */ event) => (query.value = event.target.value)} />
+      <nav aria-label="Sections">
+        ${browsing && groups.map(jump)}${manual && html`<a href=${manual}>Manual</a>`}
+        <${PredictionSwitch} />
+      </nav>
     </header>
-    ${browsing && html`<${Start} />`}
+    <${Start} />
     ${course.value.problems.map(
       (text) =>
         html`<p class="task-error" role="alert">Left out until the lab restarts: ${text}</p>`,

@@ -1,15 +1,22 @@
-// The ways to start a design: part by part, from the terminal's line, from a link or from a file.
-import {useSignal} from '@preact/signals';
+// The opening page's one field, which takes plain words, the terminal's line or a link, and the
+// other ways to start a design.
+import {signal, useSignal} from '@preact/signals';
 import {html} from 'htm/preact';
 
 import {getGallery, scenarioOfLine} from '../api.mjs';
 import {applyEdit} from '../editor/text.mjs';
+import {openFirst} from '../lesson/contents.mjs';
 import {placeOf} from '../lesson/entry.mjs';
 import {decodeLink, isLink, maxBytes} from '../share/link.mjs';
 import {openDesign} from '../share/opening.mjs';
-import {openFile, toast} from '../state.mjs';
+import {catalog, openFile, toast} from '../state.mjs';
 
-const example = 'lb+app+redis+postgres --crash redis';
+export const query = signal('');
+const examples = [
+  'What happens in a network partition?',
+  'postgres --crash leader',
+  'lb+app+redis+postgres --load 2x --crash redis',
+];
 const lessonOption = /\s--lesson(?:=(\S*))?(?!\S)/;
 const shippedName = /^(?:faultline\s+\w+\s+)?(?:scenarios\/)?([\w/-]+)(?:\.json)?(\s.*)?$/;
 
@@ -46,6 +53,19 @@ async function openLine(line) {
   if (lacksTables) toast('This is the design itself: only the terminal prints its tables.');
 }
 
+/** Plain words have no option, and do not begin with a chain, a path or a setting. */
+export const isLine = (/** @type {string} */ typed) =>
+  isLink(typed) || /^\s*(faultline\s|[\w-]+[+:/]\w)|\s--\w/.test(typed);
+
+/** Runs a line, or opens what the words find first in the course. @param {string} typed */
+async function submit(typed) {
+  const {presets, parts} = catalog.value;
+  const isName = Object.hasOwn(presets, typed) || Object.hasOwn(parts.parts, typed);
+  if (isLine(typed) || isName) await openLine(typed);
+  else return openFirst(typed);
+  query.value = '';
+}
+
 /** @param {File} file */
 async function openCopy(file) {
   if (file.size > maxBytes) throw new Error(`${file.name} is over 1 MB. Use faultline run.`);
@@ -55,22 +75,30 @@ async function openCopy(file) {
 export function Start() {
   const problem = useSignal('');
   const report = (/** @type {Error} */ error) => (problem.value = error.message);
-  const submit = (/** @type {any} */ event) => {
+  const onSubmit = (/** @type {Event} */ event) => {
     event.preventDefault();
-    openLine(event.target.elements.line.value.trim() || example).catch(report);
+    if (query.value.trim()) submit(query.value.trim()).catch(report);
+  };
+  const onInput = (/** @type {any} */ {target}) => {
+    query.value = target.value;
+    problem.value = '';
   };
   const chooseFile = (/** @type {any} */ {target}) => target.form.elements.file.click();
   const onFile = (/** @type {any} */ {target}) => {
     openCopy(target.files[0]).catch(report);
     target.value = '';
   };
-  return html`<form class="gallery-start" onSubmit=${submit}>
-    <button type="button" class="primary" onClick=${() => openFile('new')}>New design</button>
-    <label for="line">or type one, as after <code>faultline run</code>, or paste a link</label>
-    <input id="line" placeholder=${example} spellcheck=${false} autocomplete="off" />
-    <button>Run</button>
+  return html`<form class="gallery-start" onSubmit=${onSubmit}>
+    <input type="search" aria-label="A question, a design or a link" value=${query.value}
+      placeholder="Ask a question, or name a system" onInput=${onInput}
+      spellcheck=${false} autocomplete="off" autocapitalize="off" />
+    <button class="primary">Go</button>
+    <button type="button" onClick=${() => openFile('new')}>New design</button>
     <button type="button" onClick=${chooseFile}>Open a file</button>
     <input type="file" name="file" accept=".json" hidden onChange=${onFile} />
     ${problem.value && html`<p class="task-error" role="alert">${problem}</p>`}
+    <p class="examples">Try ${examples.map(
+      (each) => html`<button class="quiet" onClick=${() => (query.value = each)}>${each}</button>`,
+    )}</p>
   </form>`;
 }

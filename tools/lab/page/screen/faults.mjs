@@ -153,17 +153,24 @@ function actionsOnCall(from, to) {
   };
 }
 
+/** @param {string} name of a service */
+const hasLeader = (name) =>
+  lastResult.value?.frames.some(({roles = {}}) =>
+    Object.entries(roles).some(([node, role]) => role === 'leader' && node.startsWith(`${name}/`)),
+  );
+
+/** @param {string} name of a service */
+export const crashOne = (name) =>
+  addFault({crash: `${name}/${hasLeader(name) ? 'leader' : 'random'}`});
+
 /** @type {(selection: import('../state.mjs').Selection) => Actions} */
 export function faultActions({kind, name = '', from = '', to = ''}) {
   if (kind === 'call') return actionsOnCall(from, to);
   if (kind === 'node' || kind === 'zone') return actionsAt(name, name);
   if (kind !== 'service') return {};
-  const hasLeader = lastResult.value?.frames.some(({roles = {}}) =>
-    Object.entries(roles).some(([node, role]) => role === 'leader' && node.startsWith(`${name}/`)),
-  );
-  const one = hasLeader ? 'leader' : 'random';
+  const crash = {title: 'Crash it at the playhead', run: () => crashOne(name)};
   return {
     ...actionsOnService(name),
-    [hasLeader ? 'Crash the leader' : 'Crash one node']: actionsAt(`${name}/${one}`, 'it').Crash,
+    [hasLeader(name) ? 'Crash the leader' : 'Crash one node']: crash,
   };
 }

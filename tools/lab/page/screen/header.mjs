@@ -131,7 +131,7 @@ export function Header() {
   const name = state.stringAt('name') || state.file.value?.name;
   return html`<header class="header">
     <button class="quiet home" onClick=${() => state.openFile(null)}>
-      <img src="lab/page/icon.svg" alt="" />Gallery
+      <img src=${document.querySelector('link[rel=icon]')?.getAttribute('href')} alt="" />Gallery
     </button>
     <h1 title=${state.stringAt('description')}>${state.lesson.value?.section.title ?? name}</h1>
     ${(!state.isFocused.value || state.hasOwnEdits.value) && html`<${Tools} />`}

@@ -4,7 +4,7 @@ import {html} from 'htm/preact';
 import {design} from '../editor/design.mjs';
 import {pointerOf} from '../editor/text.mjs';
 import {lanes, lastResult, scenario} from '../state.mjs';
-import {addFault, secondsOf, strike, timeText} from './faults.mjs';
+import {addFault, addPartition, crashOne, secondsOf, strike, timeText} from './faults.mjs';
 import {knobsIn, knobsOfWorkloads, multiplied} from './load.mjs';
 
 /** @typedef {{at: string, set?: Record<string, unknown>}} Change */
@@ -58,6 +58,9 @@ const flush = (caches) =>
 const loseZone = ([{region, zone}]) =>
   addFault({crash: {target: `${region}/${zone}`, disk: 'unsynced_lost'}}, 0.25);
 
+/** @param {{region: string, zone: string}[]} nodes */
+const cutOffZone = ([{region, zone}]) => addPartition([`${region}/${zone}`], ['rest']);
+
 export function Incidents() {
   if (!lastResult.value) return null;
   const {result, architecture: {services}} = lastResult.value;
@@ -65,13 +68,18 @@ export function Incidents() {
   const steady = knobsOfWorkloads().filter((knobs) => knobs.length === 1).flat();
   const caches = Object.keys(services).filter((name) => /^(cache|cdn)$/.test(draft.model(name)));
   const keyed = Object.entries(result.as_run.workloads).filter(([, own]) => canChangeKeys(own));
-  const nodes = [...draft.withRole('store'), ...Object.keys(services)]
-    .flatMap((name) => services[name]?.nodes ?? [])
-    .filter(({zone}) => zone);
+  const names = [...draft.withRole('store'), ...Object.keys(services)].filter(
+    (name) => services[name],
+  );
+  const nodes = names.flatMap((name) => services[name].nodes ?? []).filter(({zone}) => zone);
   /** @type {<T>(label: string, title: string, targets: T[], run: (all: T[]) => void) => unknown} */
   const button = (label, title, targets, run) => html`<button class="danger" title=${title}
     disabled=${targets.length === 0 || lanes[0].failed} onClick=${() => run(targets)}>${label}</button>`;
   return html`<div class="incidents" role="group" aria-label="Break it">
+    <span class="for-phones">
+      ${button('Crash a node', "Crash the store's leader, or any node", names, ([name]) => crashOne(name))}
+      ${button('Partition', "Cut off the zone of the store's first node", nodes, cutOffZone)}
+    </span>
     ${button('Spike', 'Triple a steady load for a fifth of the run', steady, spike)}
     ${button('Cold cache', 'Empty every cache', caches, flush)}
     ${button('Hot key', 'Send half of the requests to one key', keyed, hotKey)}

@@ -5,7 +5,7 @@ import {useLayoutEffect, useRef} from 'preact/hooks';
 
 import {mountDiagram} from '../../../report/architecture/live.mjs';
 import {unbroken} from '../../../report/words.mjs';
-import {RowLabel} from '../lesson/board.mjs';
+import {isRecorded, RowLabel} from '../lesson/board.mjs';
 import {panes} from '../lesson/panes.mjs';
 import {findingsFor} from '../lesson/systems.mjs';
 import {Mechanism, mechanismView, mechanismViews} from '../mechanisms/index.mjs';
@@ -61,7 +61,11 @@ function Cause({lane}) {
   const {findings = [], omitted = '', page} = lane.finished.value ?? {};
   const {hidden, labels} = panes.value[lane.slot];
   const [first, ...others] = findingsFor(findings, labels, (name) => hidden.includes(name));
-  if (!first) return html`<div class="cause"><p class="dim">Simulating…</p></div>`;
+  if (!first) {
+    const isTold = state.lesson.value && isRecorded.value && lane.slot === 0;
+    const meanwhile = isTold && 'Until it ends, the lesson shows the values of a recorded run.';
+    return html`<div class="cause"><p class="dim">Simulating… ${meanwhile}</p></div>`;
+  }
   const more = [omitted, ...others.map(({text}) => unbroken(text))].filter(Boolean);
   const second = omitted || (others[0]?.detail ? '' : more[0]);
   return html`<details class="cause ${first.tone}-tone">

@@ -3,22 +3,16 @@ import {html} from 'htm/preact';
 
 import {isStatic} from '../api.mjs';
 import {Pending, useTask} from '../panels/task.mjs';
-import {comparison, file, lesson, readsFiles, text} from '../state.mjs';
+import {readsFiles} from '../state.mjs';
 import {encodeLink} from './link.mjs';
-import {galleryId} from './opening.mjs';
+import {currentDesign} from './opening.mjs';
 
-/** The address of `faultline lab` holds its token, so its links are only the fragment. */
-const hasToken = !isStatic;
+/** A token or a file's path is of no use to others, so such a lab's links are only the fragment. */
+const isPrivate = !isStatic || location.protocol === 'file:';
 
 async function copyLink() {
-  const design = {
-    text: text.value,
-    file: await galleryId(file.value?.id),
-    section: lesson.value?.section.id,
-    runs: lesson.value?.runs,
-    comparison: comparison.value,
-  };
-  const link = (hasToken ? '' : location.origin + location.pathname) + (await encodeLink(design));
+  const design = await currentDesign();
+  const link = (isPrivate ? '' : location.origin + location.pathname) + (await encodeLink(design));
   const isCopied = await navigator.clipboard?.writeText(link).then(() => true, () => false);
   return {link, isCopied, lacksFiles: !design.file && readsFiles.value};
 }
@@ -30,7 +24,10 @@ export function Share() {
   return html`<p class="answer">${isCopied ? 'The link is copied.' : 'Copy this link.'}</p>
     <textarea aria-label="Link" readonly rows="4" value=${link}
       onFocus=${(/** @type {any} */ event) => event.target.select()} />
-    ${hasToken && html`<p>The link has no address, because this lab is private to your computer.</p>
-      <p>To open it, paste it into the field beside “New design” in any lab.</p>`}
+    ${
+      isPrivate &&
+      html`<p>The link has no address, because this lab is private to your computer.</p>
+      <p>To open it, paste it into the field on the opening page of any lab.</p>`
+    }
     ${lacksFiles && html`<p class="behind">A link holds no files that the scenario reads.</p>`}`;
 }

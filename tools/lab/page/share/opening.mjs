@@ -1,12 +1,31 @@
-// Opens a design that comes from outside the gallery: from a link, a file or a typed line.
+// Designs from outside the gallery: those of a link, a file or a typed line.
 import {getGallery} from '../api.mjs';
 import {same} from '../editor/text.mjs';
 import {allSections, openSection} from '../lesson/entry.mjs';
-import {comparison, isEmpty, lesson, openFile, show, suggestedText, tab} from '../state.mjs';
+import {
+  comparison,
+  file,
+  isEmpty,
+  lesson,
+  openFile,
+  show,
+  suggestedText,
+  tab,
+  text,
+} from '../state.mjs';
 
 /** A link never names a file of the user's, which Save would replace. @param {string} [id] */
-export const galleryId = async (id) =>
+const galleryId = async (id) =>
   id && (await getGallery()).find((entry) => entry.id === id && entry.group !== 'saved')?.id;
+
+/** @returns {Promise<import('./link.mjs').Design>} */
+export const currentDesign = async () => ({
+  text: text.value,
+  file: await galleryId(file.value?.id),
+  section: lesson.value?.section.id,
+  runs: lesson.value?.runs,
+  comparison: comparison.value,
+});
 
 /** @param {import('../lesson/entry.mjs').Section} section @param {unknown} runs */
 function hasRuns({runs: first, cases, changes, files}, runs) {
