@@ -106,11 +106,16 @@ SweepPlan SweepPlan::load(const std::string& path, const Registry& registry) {
   }
   if (root.value("points", Json()).is_array()) plan.written_ = root["points"];
   if (root.contains("question")) plan.set_question(root["question"]);
+  plan.set_typed_names(member_at(root, {"typed_names"}));
   if (root.contains("warmup")) plan.settle_warmup(root["warmup"]);
   return plan;
 }
 
-void SweepPlan::save(const std::string& path) const { write_json(path, json()); }
+void SweepPlan::save(const std::string& path) const {
+  Json file = json();
+  if (!typed_names_.is_null()) file["typed_names"] = typed_names_;
+  write_json(path, file);
+}
 
 Json SweepPlan::json() const {
   Json scenario = document_.root();

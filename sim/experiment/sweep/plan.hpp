@@ -41,7 +41,7 @@ class SweepPlan {
   static SweepPlan load(const std::string& path, const Registry& registry);
   /// Throws CannotWrite.
   void save(const std::string& path) const;
-  /// What save writes: equal plans have equal ones.
+  /// What save writes, but for the typed names: equal plans have equal ones.
   Json json() const;
   /// What labels the files of its tasks: the same whichever version computes it.
   std::string digest() const;
@@ -57,6 +57,10 @@ class SweepPlan {
   /// differ if it does.
   void set_question(Json question) { question_ = std::move(question); }
   const Json& question() const { return question_; }
+
+  /// The names that --vary was given, such as "R", by pointer. Plans do not differ by them.
+  void set_typed_names(Json names) { typed_names_ = std::move(names); }
+  const Json& typed_names() const { return typed_names_; }
 
   /// The scenario without anything varied.
   const Scenario& base() const { return base_; }
@@ -106,6 +110,7 @@ class SweepPlan {
   const Registry* registry_;
   std::string folder_;
   Json question_ = nullptr;
+  Json typed_names_ = nullptr;
   Json warmup_ = nullptr;  ///< as found: {"span", "detection"}
   /// By point: the members in which its scenario differs, or the text of its problem, or null.
   Json written_ = Json::array();

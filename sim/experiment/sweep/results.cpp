@@ -156,6 +156,7 @@ Json sweep_head(const SweepPlan& plan) {
                {"figures", paths_of_view("sweep")},
                {"parameters", Json::array()},
                {"base", Json::object()}};
+  if (plan.typed_names().is_object()) head["typed_names"] = plan.typed_names();
   if (base.scaled) head["extrapolation"] = extrapolation_of(base);
   if (!base.warmup_detection.is_null()) {
     head["warmup"] = seconds(base.warmup);

@@ -132,6 +132,17 @@ class Package(ProgramCase):
                          [["50/s", 3, 1], ["50/s", 3, 2]])
         self.assertEqual(list(sweep.metrics.R), list(sweep.metrics.read_quorum))
 
+    def test_a_stored_sweep_keeps_the_typed_names(self) -> None:
+        start = ["sweep", "quorum", "--duration=2s", "--trials=1", "--out=s", "--no-report"]
+        for line in ([*start, "--vary=R=1,2"], ["sweep-collect", "s"],
+                     ["sweep", "--resume", "--out=s", "--no-report"]):
+            subprocess.run(["faultline", *line], check=True, capture_output=True)
+            self.assertEqual(faultline.load("s").table[["R", "read_quorum"]].values.tolist(),
+                             [[1, 1], [2, 2]])
+        # Another name for the same setting continues the same sweep.
+        subprocess.run(["faultline", *start, "--vary=read_quorum=1,2", "--resume"], check=True,
+                       capture_output=True)
+
     def test_explain(self):
         answer = faultline.explain("etcd", crash="leader@2s+2s", max_runs=2, **LIGHT)
         self.assertIn("election_timeout_min", answer.data["remedies"][0]["change"])

@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import TypeVar
 
 from ._scratch import Scratch
-from .program import BadInput, call, flags, plain
+from .program import BadInput, call, plain
 from .results import Cap, Capacity, Chart, Comparison, Explanation, Hunt, Result, Run, Sweep
 
 __all__ = ["cap", "capacity", "compare", "explain", "hunt", "load", "plot", "run", "sweep"]
@@ -67,9 +67,7 @@ def capacity(scenario: Scenario, *, out: Place = None, **options: object) -> Cap
 def sweep(scenario: Scenario, *, vary: Mapping[str, Iterable[object]] | None = None,
           out: Place = None, **options: object) -> Sweep:
     """Runs every combination of values, as in sweep("quorum:ap", vary={"R": [1, 2, 3]})."""
-    result = result_of(Sweep, "sweep", [scenario], out, {"vary": vary, **options})
-    result._typed_names = [flag.split("=")[1] for flag in flags({"vary": vary})]
-    return result
+    return result_of(Sweep, "sweep", [scenario], out, {"vary": vary, **options})
 
 
 def plot(*scenarios: Scenario | Result, out: Place = None, **options: object) -> Chart:

@@ -8,7 +8,6 @@ import json
 import os
 import re
 import shutil
-from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
 from functools import cached_property
@@ -263,7 +262,6 @@ class Cap(Answer):
 class Sweep(Result):
     _file = "sweep.json"
     _report = "sweep.html"
-    _typed_names: Sequence[str] = ()  # the keys of `vary`, in the order of their columns
 
     @cached_property
     def metrics(self) -> "DataFrame":
@@ -276,7 +274,7 @@ class Sweep(Result):
         """A row for each point, with its settings and the metrics of the whole run.
 
         A metric that several workloads or services have is prefixed with their names.
-        A setting has a second column under the name that sweep() was given for it.
+        A setting has a second column under the name that was typed for it.
         """
         settings = self.metrics.iloc[:, :self.metrics.columns.get_loc("status") + 1]
         points = settings.drop_duplicates("point").set_index("point")
@@ -288,7 +286,8 @@ class Sweep(Result):
             points.join(rows.assign(metric=names).pivot_table("value", "point", "metric")))
 
     def _with_typed_names(self, rows: "DataFrame") -> "DataFrame":
-        for typed, parameter in zip(self._typed_names, self.data["parameters"]):
+        for parameter in self.data["parameters"]:
+            typed = self.data.get("typed_names", {}).get(parameter["pointer"], parameter["name"])
             if typed not in rows:
                 rows[typed] = rows[parameter["name"]]
         return rows

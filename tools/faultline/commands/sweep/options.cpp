@@ -216,6 +216,10 @@ SweepPlan plan_of(SweepOptions& options, bool quiet) {
   if (!what_if::names_file(options.scenario) && std::ranges::any_of(options.vary, is_shards))
     what_if::dedicate_hosts(scenario, true);
   SweepPlan plan = plan_from(std::move(scenario), folder_of_scenario(options.scenario), options);
+  Json typed;
+  for (std::size_t i = 0; i < options.vary.size(); ++i)
+    typed[options.axis_keys[i]] = what_if::NamedAxis(options.vary[i]).name;
+  plan.set_typed_names(std::move(typed));
   write_out_points(plan, options, quiet);
   return plan;
 }
@@ -229,6 +233,7 @@ SweepPlan plan_as_begun(SweepOptions& options) {
   question.finish(question.timer(), options.seed);
   SweepPlan plan = plan_from(question.document(), file["folder"].get<std::string>(), options);
   plan.set_question(begun.question());
+  plan.set_typed_names(begun.typed_names());
   plan.take_warmup(begun);
   plan.take_written_points(begun);
   return plan;
