@@ -30,6 +30,7 @@ test('with a mock module', async (t) => {
     const progress = page.getByRole('progressbar', {name: 'Download'});
     await page.route('**/module.bin', (route) => progress.waitFor().then(() => route.abort()));
     await page.goto(url);
+    await page.getByRole('searchbox').waitFor();
     await assert.rejects(validate('answer'), /Cannot load the simulator/);
     await page.unrouteAll();
     assert.deepEqual(await validate('answer'), await validate('answer'), 'from the cache');

@@ -57,7 +57,7 @@ async function followAddress() {
   if (isLink(location.hash)) await state.attempt(() => decodeLink(location.hash).then(openDesign));
   else await goTo(placeInAddress() ?? gallery);
   isFollowing = false;
-  history.replaceState({place: place.value}, '');
+  history.replaceState({place: place.value}, '', address()); // The link may not have opened.
   correctAddress();
 }
 

@@ -155,5 +155,6 @@ export function Gallery() {
       !inCourse.refusal &&
       html`<p class="task-empty">No scenario matches “${query}”.</p>`
     }
+    <footer class="dim">faultline runs on SimGrid, which is free software under the LGPL 2.1.</footer>
   </main>`;
 }
