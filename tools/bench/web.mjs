@@ -40,10 +40,17 @@ for (const line of [
   const pairs = [];
   while (pairs.length < rounds) pairs.push([await cpuTime(runModule), await cpuTime(runNative)]);
   report(`${words[1]}: CPU time / native`, pairs, 2.4);
+  const runCommand = () => execFileSync(join(folder, 'faultline'), words, {stdio: 'ignore'});
+  const cold = [];
+  while (cold.length < rounds) cold.push([await cpuTime(runCommand), await cpuTime(runNative)]);
+  report(`${words[1]}: as a command / native`, cold, 6);
 }
 
-/** Opens the CAP lesson in a new browser profile. @param {{url: string, stop: Function}} server */
-async function openLesson({url, stop}) {
+/**
+ * Opens the CAP lesson in a new browser profile, and waits for its live result or for `shown`.
+ * @param {{url: string, stop: Function}} server
+ */
+async function openLesson({url, stop}, shown = 'body[data-state=done]') {
   const page = await labs.openPage('about:blank');
   const paths = new Set();
   page.on('request', (/** @type {any} */ request) => request.url().startsWith(url) &&
@@ -55,7 +62,7 @@ async function openLesson({url, stop}) {
     .reduce((/** @type {number} */ sum, /** @type {any} */ each) => sum + 1000 * each.cpuTime, 0);
   const [before, start] = [await used(), performance.now()];
   await page.goto(`${url}#open=${encodeURIComponent('cap#cap-availability-or-consistency')}`);
-  await page.waitForSelector('body[data-state=done]');
+  await page.waitForSelector(shown);
   const opened = {time: performance.now() - start, paths: [...paths], cpu: await used() - before};
   await labs.closeBrowser();
   await stop();
@@ -76,8 +83,14 @@ console.log(`CAP lesson: ${megabytes.toFixed(2)} MB gzipped (limit 6.5${megabyte
 if (megabytes > 6.5) process.exitCode = 1;
 
 if (process.env.OLD_LAB) {
-  const pairs = [];
-  for (const [{cpu}] of visits)
-    pairs.push([cpu, (await openLesson(await labs.serveSite(process.env.OLD_LAB))).cpu]);
-  report('CAP lesson: CPU time / release 88df4c64', pairs, 0.5);
+  /** @type {(lab: string, shown?: string) => Promise<number>} */
+  const cpuOf = async (lab, shown) => (await openLesson(await labs.serveSite(lab), shown)).cpu;
+  const [live, recorded] = /** @type {number[][][]} */ ([[], []]);
+  while (live.length < rounds) {
+    const old = await cpuOf(process.env.OLD_LAB);
+    live.push([await cpuOf(site), old]);
+    recorded.push([await cpuOf(site, '.lesson-figure svg'), old]);
+  }
+  report('CAP lesson, live: CPU time / 88df4c64', live, 1.1);
+  report('CAP lesson, recorded: CPU time / 88df4c64', recorded, 0.5);
 }

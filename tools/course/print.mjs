@@ -1,4 +1,5 @@
-// `faultline run LESSON` and `faultline plot LESSON`: render a lesson's page.
+// `faultline run LESSON` and `faultline plot LESSON`: send a lesson's page to the screen, the
+// report or a chart's file.
 import {spawnSync} from 'node:child_process';
 import {existsSync, readFileSync} from 'node:fs';
 import {join} from 'node:path';
@@ -6,62 +7,18 @@ import {join} from 'node:path';
 import {BadInput} from '../report/json.mjs';
 import {writeAll} from '../report/write.mjs';
 import {hasTable, isRunOf} from './command.mjs';
-import {readEntries} from './entries.mjs';
 import {InputError} from './errors.mjs';
 import {runsIn} from './experiment.mjs';
 import {pageOf} from './lesson.mjs';
 import {commandLine} from './portable.mjs';
-import {successors} from './study_path.mjs';
+import {screenOf} from './screen.mjs';
 import {screenWidth, wrap} from './words.mjs';
 
 /**
  * @typedef {{size: number[], title: string, heading: string}} Figure  `heading` begins a CSV file.
  * @typedef {import('./lesson.mjs').Request & {out: string, course: string, draws: boolean,
  *   figure?: Figure}} Request
- * @typedef {import('./lesson.mjs').LessonPage} LessonPage
  */
-
-/** @type {(rows: string[][], isText?: boolean) => string[]} Wraps the header, then wide cells. */
-function layOut(rows, isText = false) {
-  /** @type {(texts: string[]) => number} */
-  const longest = (texts) => Math.max(1, ...texts.map((text) => text.length));
-  const columns = rows[0].map((_, c) => rows.map((row) => row[c]));
-  const widths = columns.map(longest);
-  for (const wrapped of [1, rows.length]) {
-    const least = columns.map((texts) =>
-      longest(texts.flatMap((text, r) => (r < wrapped ? text.split(' ') : text))),
-    );
-    let excess = widths.reduce((sum, width) => sum + width + 2, -screenWidth);
-    while (excess-- > 0) {
-      const slack = widths.map((width, c) => width - least[c]);
-      if (Math.max(...slack) > 0) widths[slack.indexOf(Math.max(...slack))]--;
-    }
-  }
-  return rows.flatMap((row) => {
-    const cells = row.map((text, c) => wrap(text, widths[c]));
-    return Array.from({length: Math.max(...cells.map((cell) => cell.length))}, (_, i) =>
-      cells.map((cell, c) => `  ${(cell[i] ?? '')[c && !isText ? 'padStart' : 'padEnd'](widths[c])}`).join('').trimEnd(),
-    );
-  });
-}
-
-/** @type {(page: LessonPage, course: string) => string[]} */
-function screenOf({id, question, answer, blocks, others}, course) {
-  const next =
-    id.startsWith(`${course}/`) &&
-    successors(course, readEntries(course))(id.slice(course.length + 1));
-  return [
-    ...[question, answer].flatMap((text) => (text ? wrap(text) : [])),
-    ...blocks.flatMap(({text = '', rows, chart}) => [
-      '',
-      ...(rows ? layOut(rows, !chart) : wrap(text)),
-    ]),
-    '',
-    ...wrap(`Lesson: ${id.replace(course, 'scenarios').replace('#', '/README.md#')}`),
-    ...(others.length > 0 ? wrap(`More: --lesson=${others.join(', --lesson=')}`) : []),
-    ...(next ? [`Next: faultline run ${next.name}`] : []),
-  ];
-}
 
 /**
  * Runs the program, and returns its exit status.

@@ -7,6 +7,23 @@
 #include "sim/run/history_queries.hpp"
 
 namespace faultline {
+namespace {
+
+/// Visits each answered read with its session's previous operation, if that had the same key. If
+/// `visit` returns true, the read does not count as the previous operation of the next one.
+template <class Visit>
+void for_each_follow_up_read(const RunHistory& history, std::uint16_t workload, Visit visit) {
+  FlatMap<std::uint32_t, Operation> latest;  // by session
+  for (OperationId id = 0; id < history.operations.size(); ++id) {
+    const Operation read = history.operations[id];
+    if (read.workload != workload || read.part) continue;
+    const Operation previous = std::exchange(latest[read.session], read);
+    if (answered_read(read) && previous.key == read.key && visit(id, read, previous))
+      latest[read.session] = {};
+  }
+}
+
+}  // namespace
 
 bool misses_write(const RunHistory& history, const Operation& read, const Operation& write) {
   bool missed = true;
@@ -19,30 +36,23 @@ bool misses_write(const RunHistory& history, const Operation& read, const Operat
 
 void for_each_read_back(const RunHistory& history, std::uint16_t workload,
                         const std::function<void(OperationId read, bool missed)>& visit) {
-  FlatMap<std::uint32_t, Operation> latest;  // by session
-  for (OperationId id = 0; id < history.operations.size(); ++id) {
-    const Operation read = history.operations[id];
-    if (read.workload != workload || read.part) continue;
-    const Operation write = std::exchange(latest[read.session], read);
-    if (!answered_read(read) || !write.writes() || write.outcome != Outcome::ok ||
-        write.key != read.key)
-      continue;
-    visit(id, misses_write(history, read, write));
-  }
+  for_each_follow_up_read(history, workload,
+                          [&](OperationId id, const Operation& read, const Operation& write) {
+                            if (write.writes() && write.outcome == Outcome::ok)
+                              visit(id, misses_write(history, read, write));
+                            return false;
+                          });
 }
 
 void for_each_reread(const RunHistory& history, std::uint16_t workload,
                      const std::function<void(OperationId read, bool went_back)>& visit) {
-  FlatMap<std::uint32_t, Operation> latest;  // by session
-  for (OperationId id = 0; id < history.operations.size(); ++id) {
-    const Operation read = history.operations[id];
-    if (read.workload != workload || read.part) continue;
-    const Operation first = std::exchange(latest[read.session], read);
-    if (!answered_read(read) || !answered_read(first) || first.key != read.key) continue;
-    latest[read.session] = {};
-    const OperationId seen = writer_of(history, first.observed);
-    visit(id, seen != nobody && misses_write(history, read, history.operations[seen]));
-  }
+  for_each_follow_up_read(
+      history, workload, [&](OperationId id, const Operation& read, const Operation& first) {
+        if (!answered_read(first)) return false;
+        const OperationId seen = writer_of(history, first.observed);
+        visit(id, seen != nobody && misses_write(history, read, history.operations[seen]));
+        return true;
+      });
 }
 
 }  // namespace faultline

@@ -1,0 +1,15 @@
+// The table of a comparison.
+#pragma once
+
+#include <optional>
+#include <vector>
+
+#include "sim/findings/comparison/quantities.hpp"
+
+namespace faultline::findings {
+
+std::vector<Row> rows_of_comparison(const ComparedRuns& runs, const Quantities& quantities);
+/// Returns the row that a bar chart shows. What a sentence can name goes before the rest.
+std::optional<Row> leading_row(const Quantities& quantities);
+
+}  // namespace faultline::findings
