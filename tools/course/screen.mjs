@@ -22,7 +22,10 @@ function layOut(rows, isText = false) {
   return rows.flatMap((row) => {
     const cells = row.map((text, c) => wrap(text, widths[c]));
     return Array.from({length: Math.max(...cells.map((cell) => cell.length))}, (_, i) =>
-      cells.map((cell, c) => `  ${(cell[i] ?? '')[c && !isText ? 'padStart' : 'padEnd'](widths[c])}`).join('').trimEnd(),
+      cells
+        .map((cell, c) => `  ${(cell[i] ?? '')[c && !isText ? 'padStart' : 'padEnd'](widths[c])}`)
+        .join('')
+        .trimEnd(),
     );
   });
 }

@@ -73,6 +73,7 @@ const downloads = Object.entries({
   'module.bin': readFileSync(join(moduleFolder, 'module.wasm')),
 }).map(([name, content]) => ({name, packed: gzipSync(content, {level: 9})}));
 const script = await bundle('static/main.mjs');
+if (/<!--|<\/?script/i.test(script)) throw new Error('The script cannot stand inside a page.');
 const style = await bundle('page/lab.css');
 const icon = readFileSync(join(tools, 'lab/page/icon.svg'), 'base64');
 

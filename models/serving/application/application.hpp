@@ -15,7 +15,8 @@
 // Where to find it: step.hpp what a step says; resolver.cpp what it may say, and whom it means;
 // control_flow.hpp whether and how often it runs; keys.hpp its key; application.cpp how it runs;
 // upstream_client.hpp how it calls; conditions.cpp conditional writes; cache_misses.cpp leases and
-// coalescing; effects.hpp and sales.hpp the checks of business effects and of stocks.
+// coalescing; effects.hpp, sales.hpp and locks.hpp the checks of business effects, stocks and
+// locks.
 #pragma once
 
 #include <cstdint>
@@ -78,6 +79,7 @@ struct Parameters {
   bool limits_recursion = false;    ///< some step has may_not_end
   bool may_reject = false;          ///< a step of some application in the scenario does
   std::string sales_caveat;         ///< a sentence, if a failover can lose sales
+  bool may_lose_locks = false;
   /// The metrics by endpoint, with the names that they refer to.
   struct Metrics {
     std::deque<std::string> names;
@@ -166,7 +168,7 @@ class Application final : public ModelNode<Application>, public Stateless {
   struct Lock {
     std::uint32_t route;
     Key key;
-    std::shared_ptr<const Value> version;  ///< RunState::holders sees when the flow has ended.
+    Value version;
   };
   /// What all steps of one request share.
   struct Flow {
@@ -181,6 +183,7 @@ class Application final : public ModelNode<Application>, public Stateless {
     /// For compare_and_set: the version of each row that it last read or wrote, by route and key.
     std::map<std::pair<std::uint32_t, Key>, Value> seen{};
     std::optional<Lock> lock{};
+    std::vector<std::shared_ptr<LockHolder>> holders{};
   };
   /// The row that a sequence of steps has last read or written.
   struct LastRow {
@@ -274,7 +277,8 @@ class Application final : public ModelNode<Application>, public Stateless {
   std::string_view seller_name() const;
   std::string_view store_name(std::uint32_t route) const;
   void record_sale(const Step& step, Key key, Value written, Value replaced);
-  void record_grant(const Lock& lock);
+  LockHolder* holder_of(const Step& step, const Flow& flow, Key key) const;
+  void record_lock(const Step& step, Flow& flow, Key key, Value written);
 
   // cache_misses.cpp
   Task<Status> run_miss(const Step& step, Flow& flow, const Scope& scope, LastRow& last);

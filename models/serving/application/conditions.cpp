@@ -12,16 +12,15 @@ namespace {
 /// `decide(current, written)` runs once. A duplicate of the request gets the same verdict, unless
 /// the row has changed since.
 template <class Decide>
-Body condition_of(Decide decide, bool is_fence = false, bool is_lock = false) {
-  return Body::of(WriteCondition{[decide = std::move(decide), first = std::optional<Value>(),
-                                  admitted = false](Value current, Value written) mutable {
-                                   if (first)
-                                     return admitted && (current == *first || current == written);
-                                   first = current;
-                                   admitted = decide(current, written);
-                                   return admitted;
-                                 },
-                                 is_fence, is_lock});
+Body condition_of(Decide decide, WriteCondition condition = {}) {
+  condition.test = [decide = std::move(decide), first = std::optional<Value>(), admitted = false](
+                       Value current, Value written) mutable {
+    if (first) return admitted && (current == *first || current == written);
+    first = current;
+    admitted = decide(current, written);
+    return admitted;
+  };
+  return Body::of(std::move(condition));
 }
 
 }  // namespace
@@ -37,15 +36,16 @@ Body Application::if_unchanged(Value expected, std::optional<Duration> ttl, bool
                      {written, ttl ? clock.now() + *ttl : never, 0, versions.next_token()});
         return true;
       },
-      false, is_lock);
+      {.test = {}, .is_lock = is_lock});
 }
 
 Body Application::condition_for(const Step& step, const Flow& flow, Key key) const {
   const std::uint32_t route = step.route.value_or(0);
-  if (step.action == Action::hold) return if_unchanged(nil, step.ttl, step.locks);
+  const bool is_lock = step.lock_role != LockRole::none;
+  if (step.action == Action::hold) return if_unchanged(nil, step.ttl, is_lock);
   if (step.action == Action::compare_and_set) {
     const auto seen = flow.seen.find({route, key});
-    return if_unchanged(seen != flow.seen.end() ? seen->second : nil, step.ttl, step.locks);
+    return if_unchanged(seen != flow.seen.end() ? seen->second : nil, step.ttl, is_lock);
   }
   const bool has_floor = parameters_.flaw != Flaw::decrements_below_zero;
   return condition_of([&run = run_, &step, key, has_floor, store = store_name(route),
@@ -72,7 +72,7 @@ Body Application::condition_for(const Step& step, const Flow& flow, Key key) con
 /// A get or a put of a flow that has taken a lock. With fencing, the row remembers the highest
 /// token that has read or written it, and its store refuses a write with a lower one.
 void Application::guard_by_lock(const Step& step, const Flow& flow, Request& request) {
-  const RowVersion lock = run_.versions.at(*flow.lock->version);
+  const RowVersion lock = run_.versions.at(flow.lock->version);
   if (parameters_.fencing != true) {
     if (step.put && context_.elapsed() >= lock.expires) emit(late_write);
     return;
@@ -90,7 +90,7 @@ void Application::guard_by_lock(const Step& step, const Flow& flow, Request& req
         versions.set(written, {written});
         return true;
       },
-      true));
+      {.test = {}, .is_fence = true}));
 }
 
 std::string_view Application::seller_name() const {
@@ -103,20 +103,27 @@ std::string_view Application::store_name(std::uint32_t route) const {
   return upstream.keeper.empty() ? upstream.name : upstream.keeper;
 }
 
-/// A lock is a stock that gains one whenever all its holders have released it, ended or expired.
-void Application::record_grant(const Lock& lock) {
-  const std::string_view store = store_name(lock.route);
+LockHolder* Application::holder_of(const Step& step, const Flow& flow, Key key) const {
+  const auto latest = std::find_if(
+      flow.holders.rbegin(), flow.holders.rend(),
+      [&](const auto& each) { return each->key == key && each->store == store_name(*step.route); });
+  return latest == flow.holders.rend() ? nullptr : latest->get();
+}
+
+/// The store has confirmed a step of a lock.
+void Application::record_lock(const Step& step, Flow& flow, Key key, Value written) {
+  const std::string_view store = store_name(*step.route);
   const Time now = context_.elapsed();
-  if (!run_.versions.is_live(*lock.version, now)) return;  // It expired on its way here.
-  auto& holders = run_.holders[{store, lock.key}];
-  std::erase_if(holders, [&](const auto& each) {
-    return each.expired() || !run_.versions.is_live(*each.lock(), now);
-  });
-  holders.push_back(lock.version);
-  Stock& stock = run_.sales.stock(store, lock.key, nil);
-  if (stock.seller.empty()) stock = {.seller = seller_name(), .is_claim = true, .is_lock = true};
-  if (holders.size() == 1) ++stock.size;
-  if (!Sales::sell(stock, now)) emit(lock_granted_twice);
+  const Time expires = run_.versions.at(written).expires;
+  if (step.sells) {
+    LockTally& tally = run_.locks.tally(seller_name(), store);
+    tally.may_lose = parameters_.may_lose_locks;
+    flow.holders.push_back(std::make_shared<LockHolder>(LockHolder{store, key, expires}));
+    if (run_.locks.grant(flow.holders.back(), now, tally)) emit(lock_granted_twice);
+  } else if (LockHolder* const holder = holder_of(step, flow, key)) {
+    run_.locks.tally(seller_name(), store).deleted_late |= step.remove && now >= holder->expires;
+    holder->expires = expires;
+  }
 }
 
 void Application::record_sale(const Step& step, Key key, Value written, Value replaced) {

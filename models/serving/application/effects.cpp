@@ -149,6 +149,7 @@ MonitorReport EffectMonitor::finish() {
   }
   report.checks = {std::move(once), std::move(whole)};
   run.sales.report(service().name(), sales_caveat_, report);
+  run.locks.report(service().name(), report.checks.back(), report);
   return report;
 }
 

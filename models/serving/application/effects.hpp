@@ -12,7 +12,6 @@
 #include <cstdint>
 #include <deque>
 #include <map>
-#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -20,6 +19,7 @@
 #include <utility>
 #include <vector>
 
+#include "models/serving/application/locks.hpp"
 #include "models/serving/application/row_versions.hpp"
 #include "models/serving/application/sales.hpp"
 #include "models/serving/application/step.hpp"
@@ -69,9 +69,8 @@ struct RunState {
   std::uint64_t unrecorded_writes = 0;
   RowVersions versions;
   Sales sales;
+  Locks locks;
   std::map<std::pair<std::string_view, Key>, std::uint64_t> fences;  ///< by store and row
-  /// The versions of each lock that were granted and not released, by store and key.
-  std::map<std::pair<std::string_view, Key>, std::vector<std::weak_ptr<const Value>>> holders;
   std::map<std::string, EndpointId> node_ids;  ///< by name; filled when it is first needed
 };
 

@@ -238,7 +238,8 @@ Figures Application::figures(const Parameters& parameters) {
     kinds.push_back(&item_sold);
   }
   if (sells(parameters)) kinds.push_back(&item_oversold);
-  if (has_step(parameters, [](const Step& step) { return step.sells && step.locks; }))
+  if (has_step(parameters,
+               [](const Step& step) { return step.sells && step.lock_role == LockRole::takes; }))
     kinds.push_back(&lock_granted_twice);
   if (has_step(parameters, [](const Step& step) { return step.hold && step.ttl; }))
     kinds.push_back(parameters.fencing == true ? &fenced_write : &late_write);

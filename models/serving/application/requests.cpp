@@ -205,9 +205,9 @@ Application::SentRequest Application::begin_request(const Step& step, const Flow
   key = request.key;
   request.key = stored_key(step, key);
   written = request.statements() ? request.statements()->value(0) : request.value;
-  if (step.locks && !step.hold && flow.lock)
-    std::erase_if(run_.holders[{store_name(*step.route), key}],
-                  [&](const auto& each) { return each.lock() == flow.lock->version; });
+  if (step.lock_role == LockRole::releases) {
+    if (LockHolder* const holder = holder_of(step, flow, key)) holder->has_released = true;
+  }
   const bool deletes = deletes_row(step);
   if (deletes && !step.caches) run_.versions.set(written, {written, Time::min()});
   if (step.ttl && !step.is_conditional()) {
@@ -242,7 +242,7 @@ Application::Status Application::end_request(const Step& step, Flow& flow, const
   if (!response.accepted()) return Status{response.outcome, response.error};
   if (flow.lock && step.get && !step.caches && parameters_.fencing == true) {
     std::uint64_t& highest = run_.fences[{store_name(*step.route), request.key}];
-    highest = std::max(highest, run_.versions.at(*flow.lock->version).token);
+    highest = std::max(highest, run_.versions.at(flow.lock->version).token);
   }
   if (step.caches && step.get && !hit && step.route) {
     const Model* cache =
@@ -252,15 +252,15 @@ Application::Status Application::end_request(const Step& step, Flow& flow, const
   flow.degraded |= response.degraded();
   if (response.body.as<Rejection>() != nullptr) return Status{Outcome::failed, Error::mismatch};
   if (step.hold && step.ttl) {
-    flow.lock = {*step.route, key, std::make_shared<const Value>(written)};
+    flow.lock = {*step.route, key, written};
   } else if (flow.lock && !request.reads() && step.route == flow.lock->route &&
              key == flow.lock->key) {
     flow.lock.reset();
   }
   flow.wrote |= !request.reads() && !step.is_best_effort();
   const Value found = response.values.empty() ? nil : response.values[0];
-  if (step.sells && step.locks) {
-    record_grant(*flow.lock);
+  if (step.lock_role != LockRole::none) {
+    record_lock(step, flow, key, written);
   } else if (step.sells && (step.is_conditional() || !hit)) {
     record_sale(step, key, written, found);
   }

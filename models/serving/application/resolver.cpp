@@ -31,14 +31,11 @@ void add_sales_caveat(ScenarioDraft& draft, ServiceSettings& service) {
         store.parameter("replication") != ParameterValue(std::string("asynchronous"))) {
       return;
     }
-    constexpr std::string_view of_locks =
-        " in this run, but one can: {} replicates asynchronously, so a new leader may grant a lock "
-        "again while its holder still works";
-    constexpr std::string_view of_sales =
+    parameters.may_lose_locks |= step.lock_role == LockRole::takes;
+    parameters.sales_caveat = fmt::format(
         R"( A failover of {} loses the sales within its replication lag, which is only the )"
-        R"(network's unless "ship_delay" is set.)";
-    parameters.sales_caveat =
-        fmt::format(fmt::runtime(step.locks ? of_locks : of_sales), store.name);
+        R"(network's unless "ship_delay" is set.)",
+        store.name);
   });
 }
 
@@ -570,14 +567,22 @@ class StepResolver {
   bool all_resolved_ = true;  ///< false if a step names a service that has a problem
 };
 
-/// Marks each hold with a ttl that a later step of its list releases, and that later step.
+/// The last write to a hold's row releases it, unless that write makes the hold permanent.
 void mark_locks(std::vector<Step>& steps) {
   for (auto hold = steps.begin(); hold != steps.end(); ++hold) {
     if (!hold->hold || !hold->ttl) continue;
-    const auto release = std::find_if(hold, steps.end(), [&](const Step& step) {
-      return step.remove == hold->hold || (step.compare_and_set == hold->hold && step.ttl);
-    });
-    if (release != steps.end()) hold->locks = release->locks = true;
+    std::vector<Step*> writes;
+    for (Step& step : std::span(hold + 1, steps.end())) {
+      if (step.table == hold->table && step.key == hold->key &&
+          (step.remove == hold->hold || step.compare_and_set == hold->hold))
+        writes.push_back(&step);
+    }
+    const auto is_permanent = [](const Step* step) { return !step->remove && !step->ttl; };
+    if (writes.empty() || std::ranges::any_of(writes, is_permanent)) continue;
+    hold->lock_role = LockRole::takes;
+    for (Step* step : writes)
+      step->lock_role =
+          step->remove || step == writes.back() ? LockRole::releases : LockRole::renews;
   }
 }
 

@@ -15,11 +15,6 @@ MonitorReport::Finding finding_of(std::string_view store, const Stock& total) {
   using Tone = MonitorReport::Finding::Tone;
   const std::string returns =
       total.returned > 0 ? fmt::format(" and {} that were returned", total.returned) : "";
-  if (total.is_lock)
-    return {fmt::format("Mutual exclusion failed {{{}}} times: {} granted a lock that another "
-                        "request still held, because its leader did not have the first grant.",
-                        lock_granted_twice.figure, store),
-            Tone::bad, lock_granted_twice.figure};
   if (total.oversold > 0) {
     const std::string sales =
         total.is_claim
@@ -66,7 +61,6 @@ void Sales::report(std::string_view seller, std::string_view caveat, MonitorRepo
     }
     Stock& total = totals[{store, stock.is_claim}];
     total.is_claim = stock.is_claim;
-    total.is_lock |= stock.is_lock;
     total.last_sale = std::max(total.last_sale, stock.last_sale);
     for (const auto count : {&Stock::size, &Stock::returned, &Stock::applied, &Stock::sold,
                              &Stock::oversold, &Stock::sold_out}) {
@@ -77,11 +71,6 @@ void Sales::report(std::string_view seller, std::string_view caveat, MonitorRepo
   for (const auto& [of, total] : totals) {
     if (total.oversold > 0) {
       out.findings.insert(out.findings.begin(), finding_of(of.first, total));
-    } else if (total.is_lock) {
-      using Tone = MonitorReport::Finding::Tone;
-      out.findings.push_back({fmt::format("No lock had two holders{}.", caveat),
-                              caveat.empty() ? Tone::good : Tone::plain,
-                              lock_granted_twice.figure});
     } else if (!total.is_claim && total.sold > 0) {
       out.findings.push_back(finding_of(of.first, total));
       out.findings.back().text += caveat;

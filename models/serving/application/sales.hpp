@@ -19,8 +19,6 @@ inline constexpr EventKind item_sold =
     counter_metric("sold", {.chart = "Items sold", .headline = true});
 inline constexpr EventKind item_oversold =
     counter_metric("oversold", {.headline = true, .better = MetricStyle::Better::less});
-inline constexpr EventKind lock_granted_twice =
-    counter_metric("locks_granted_twice", {.headline = true, .better = MetricStyle::Better::less});
 
 /// The stock of one row, from when it was last full.
 struct Stock {
@@ -33,7 +31,6 @@ struct Stock {
   std::int64_t oversold = 0;  ///< when nothing was left
   std::int64_t sold_out = 0;  ///< decrements that found nothing left
   Time last_sale{};
-  bool is_lock = false;
 };
 
 class Sales {

@@ -60,6 +60,9 @@ struct FlowSummary {
   friend bool operator==(const FlowSummary&, const FlowSummary&) = default;
 };
 
+/// A lock is a hold with a ttl that a later step of its list releases.
+enum class LockRole : std::uint8_t { none, takes, renews, releases };
+
 /// See step_parameters() for meanings, ranges and defaults in words.
 struct Step {
   std::optional<Distribution> work, delay, respond;
@@ -97,8 +100,8 @@ struct Step {
   std::optional<std::uint32_t> route;           ///< in Parameters::routes, if it sends a request
   std::uint32_t endpoint = 0;                   ///< that a call runs, if an application gets it
   std::optional<std::uint32_t> callee_service;  ///< that application, unless it is the step's own
-  bool locks = false;  ///< It takes a lock that a later step releases, or it is that later step.
-  bool sells = false;  ///< its success counts for no_overselling
+  LockRole lock_role = LockRole::none;
+  bool sells = false;              ///< its success counts for no_overselling
   std::uint32_t table_number = 0;  ///< from 1, the same in all services
   bool caches = false;             ///< its service holds copies of rows from elsewhere
   /// The route to the store whose history gets its request. For a get from a cache it is the store

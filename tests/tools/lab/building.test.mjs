@@ -197,6 +197,14 @@ test(
   },
 );
 
+test('a plus in plain words does not make them a line', async () => {
+  await click('Gallery');
+  await page.getByRole('searchbox').fill('R+W>N');
+  await page.locator('.gallery-grid [data-id="quorum#r--w--n"]').waitFor();
+  await type('etcd');
+  await page.getByRole('heading', {name: 'etcd', exact: true}).waitFor();
+});
+
 test('a typed lesson keeps its section and its folder with options', async () => {
   for (const line of ['cache/write-back --lesson --load 0.1x', 'cache/write-back --load 0.1x']) {
     await click('Gallery');

@@ -190,6 +190,10 @@ test('the address holds a typed design and its edits, for Back and for a bookmar
   await page.getByRole('searchbox').waitFor();
   await page.goBack();
   await page.getByRole('heading', {name: 'Mine'}).waitFor();
+  await page.goBack();
+  await page.getByRole('searchbox').waitFor();
+  await page.goForward();
+  await page.getByRole('heading', {name: 'Mine'}).waitFor();
   await openAfresh(hash);
   assert.equal(await text(), mine);
 });

@@ -20,16 +20,18 @@ const kept = {
 };
 const gallery = 'gallery';
 const place = computed(() => state.lesson.value?.section.id ?? state.file.value?.id ?? gallery);
-const placeInAddress = () => new URLSearchParams(location.hash.slice(1)).get('open');
+const placeIn = (/** @type {string} */ hash) => new URLSearchParams(hash.slice(1)).get('open');
 const address = () => `#${new URLSearchParams({open: place.value})}`;
 /** Browsers limit how often a page may change its address. */
 const addressMilliseconds = 300;
 let addressTimer = 0;
-let isFollowing = false;
+/** The opening of an address that is in progress. */
+let following = /** @type {Promise<unknown> | null} */ (null);
 
 /** An edited design that has no file of its own goes into the address as a link. */
 function correctAddress() {
   const write = (/** @type {string} */ fragment) => {
+    if (fragment === location.hash) return;
     history.replaceState({place: place.value}, '', fragment);
     remember();
   };
@@ -40,7 +42,7 @@ function correctAddress() {
     // A text that is no JSON has no link, and the address keeps the last one.
     const link = await currentDesign().then(encodeLink).catch(() => location.hash);
     if (timer === addressTimer) write(link);
-  }, addressMilliseconds));
+  }, isLink(location.hash) ? addressMilliseconds : 0));
 }
 
 /** @param {string} id @param {string[][]} [runs] of a section */
@@ -52,12 +54,25 @@ export function goTo(id, runs) {
 
 /** Opens the place or the shared design that the address names. */
 async function followAddress() {
-  isFollowing = true;
+  const {hash} = location;
+  const open = async () => {
+    const before = state.openings.value;
+    if (isLink(hash)) await state.attempt(() => decodeLink(hash).then(openDesign));
+    else await goTo(placeIn(hash) ?? gallery);
+    return state.openings.value > before;
+  };
   addressTimer = 0;
-  if (isLink(location.hash)) await state.attempt(() => decodeLink(location.hash).then(openDesign));
-  else await goTo(placeInAddress() ?? gallery);
-  isFollowing = false;
-  history.replaceState({place: place.value}, '', address()); // The link may not have opened.
+  // Addresses open in their order, however quickly Back is pressed.
+  const own = (following = Promise.resolve(following).then(open));
+  const hasOpened = await own;
+  if (own !== following) return;
+  following = null;
+  // An entry of the history may hold the only copy of a design, so a refusal leaves it alone.
+  if (hasOpened || !history.state) {
+    history.replaceState({place: place.value}, '', hasOpened && hash ? hash : address());
+  } else {
+    history.pushState({place: place.value}, '', address());
+  }
   correctAddress();
 }
 
@@ -71,8 +86,8 @@ function remember() {
 
 /** @param {string | null} initial  the file on the command line */
 export async function restorePlace(initial) {
-  const taught = initial && !placeInAddress() ? placeOf(initial) : undefined;
-  const wanted = placeInAddress() ?? taught?.id ?? initial ?? gallery;
+  const taught = initial && !placeIn(location.hash) ? placeOf(initial) : undefined;
+  const wanted = placeIn(location.hash) ?? taught?.id ?? initial ?? gallery;
   const saved = JSON.parse(tryStorage(() => sessionStorage.getItem(location.pathname)) ?? '{}');
   // Unsaved work comes back first, so that another address has to ask before it replaces the work.
   const isOwnLink = isLink(location.hash) && saved.address === location.hash;
@@ -96,12 +111,14 @@ export async function restorePlace(initial) {
     tab.value = 'Settings';
     state.toast(`Your unsaved work is back, but ${saved.place} could not be opened.`);
   }
-  const asksForAnother = isLink(location.hash) ? !isOwnLink : (placeInAddress() ?? id) !== id;
+  const asksForAnother = isLink(location.hash)
+    ? !isOwnLink || state.text.value !== saved.text
+    : (placeIn(location.hash) ?? id) !== id;
   if (asksForAnother) await followAddress();
   else history.replaceState({place: place.value}, '');
   effect(() => {
     void [place.value, state.text.value, comparison.value, state.file.value];
-    if (isFollowing) return;
+    if (following) return;
     if (place.value !== history.state?.place)
       history.pushState({place: place.value}, '', address());
     untracked(correctAddress);

@@ -201,6 +201,22 @@ class OtherChapters(unittest.TestCase):
         self.assertEqual((run.service("app")["locks_granted_twice"], run.lost), (0, 0))
         self.assertIn("No lock had two holders in this run, but", screen(crash))
 
+    def test_what_holds_and_releases_a_lock(self):
+        def job(store, *steps, fault="--partition minority"):
+            flow = json.dumps(steps, separators=(",", ":"))
+            return store, "--pattern lock", fault, f"--set /services/app/endpoints/job={flow}"
+
+        hold, work, delete = {"hold": "db", "ttl": "10s"}, {"delay": "1s"}, {"delete": "db"}
+        renew = {"compare_and_set": "db", "ttl": "10s"}
+        renewing = Run(*job("redis", {**hold, "ttl": "50ms"}, renew, work, delete))
+        self.assertGreater(renewing.service("app")["locks_granted_twice"], 0)
+        # A seat is no lock, whatever else its request deletes.
+        booking = job("redis", hold, work, {"compare_and_set": "db"}, {**delete, "table": "carts"})
+        self.assertGreater(Run(*booking).service("app")["oversold"], 0)
+        slow = job("etcd", {**hold, "ttl": "700ms"}, work, delete, fault="--keys 2")
+        self.assertIn("deleted the lock of its successor", screen(*slow))
+        self.assertNotIn("two holders", screen("etcd --pattern lock --pause app/0 --verbose"))
+
     def test_time_runs_backwards_unless_a_client_stays_with_one_replica(self):
         spread, sticky = (
             Run(f"postgres:lag=200ms,read_from={rule} --pattern monotonic-reads --duration 5s")

@@ -75,15 +75,12 @@ export function search(query, hasScenarios) {
 /** @typedef {import('../../../course/entries.mjs').Entry} Entry */
 
 /** A design has no section in the lab, so its scenario opens. @param {Entry} entry */
-function openEntry({id, name}) {
+export function openEntry({id, name}) {
   const section = allSections().find((each) => each.id === id);
   const [path] = name.split(' ');
   const file = `${/^designs\/[^/]+$/.test(path) ? `${path}/${path.split('/')[1]}` : path}.json`;
   return section ? study(section) : openScenario(file);
 }
-
-/** @param {string} query */
-export const openFirst = (query) => search(query, false).found.slice(0, 1).forEach(openEntry);
 
 /** @param {Entry} entry */
 function entryCard(entry) {

@@ -5,8 +5,7 @@ import {html} from 'htm/preact';
 
 import {getGallery, scenarioOfLine} from '../api.mjs';
 import {applyEdit} from '../editor/text.mjs';
-import {openFirst} from '../lesson/contents.mjs';
-import {placeOf} from '../lesson/entry.mjs';
+import {course, placeOf} from '../lesson/entry.mjs';
 import {decodeLink, isLink, maxBytes} from '../share/link.mjs';
 import {openDesign} from '../share/opening.mjs';
 import {catalog, openFile, toast} from '../state.mjs';
@@ -53,17 +52,20 @@ async function openLine(line) {
   if (lacksTables) toast('This is the design itself: only the terminal prints its tables.');
 }
 
-/** Plain words have no option, and do not begin with a chain, a path or a setting. */
-export const isLine = (/** @type {string} */ typed) =>
-  isLink(typed) || /^\s*(faultline\s|[\w-]+[+:/]\w)|\s--\w/.test(typed);
+/** @param {string} word */
+function isName(word) {
+  const {presets, parts: {parts}} = catalog.value;
+  const aliases = Object.values(parts).flatMap((part) => part.aliases ?? []);
+  return [...Object.keys({...presets, ...parts}), ...aliases].includes(word.toLowerCase());
+}
 
-/** Runs a line, or opens what the words find first in the course. @param {string} typed */
-async function submit(typed) {
-  const {presets, parts} = catalog.value;
-  const isName = Object.hasOwn(presets, typed) || Object.hasOwn(parts.parts, typed);
-  if (isLine(typed) || isName) await openLine(typed);
-  else return openFirst(typed);
-  query.value = '';
+/** A line has an option, or begins with a chain, a setting or a scenario. @param {string} typed */
+export function isLine(typed) {
+  const [, first = '', mark] = /^\s*([\w-]+)([+:/])\w/.exec(typed) ?? [];
+  const folders = ['scenarios', 'designs', 'incidents', 'challenges'];
+  folders.push(...course.value.lessons.map(({folder}) => folder));
+  const isKnown = mark === '/' ? folders.includes(first) : isName(first);
+  return isKnown || isLink(typed) || /^\s*faultline\s|\s--\w/.test(typed);
 }
 
 /** @param {File} file */
@@ -72,12 +74,15 @@ async function openCopy(file) {
   await openDesign({text: await file.text()});
 }
 
-export function Start() {
+/** @param {{onWords: (words: string) => unknown}} props */
+export function Start({onWords}) {
   const problem = useSignal('');
   const report = (/** @type {Error} */ error) => (problem.value = error.message);
   const onSubmit = (/** @type {Event} */ event) => {
     event.preventDefault();
-    if (query.value.trim()) submit(query.value.trim()).catch(report);
+    const typed = query.value.trim();
+    if (isLine(typed) || isName(typed)) openLine(typed).then(() => (query.value = ''), report);
+    else if (typed) onWords(typed);
   };
   const onInput = (/** @type {any} */ {target}) => {
     query.value = target.value;
