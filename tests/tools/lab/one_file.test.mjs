@@ -48,7 +48,8 @@ for (const [name, launch] of Object.entries(browsers)) {
 
       await page.goto(pathToFileURL(file).href);
       await type('What happens in a network partition?');
-      await click('quorum, AP');
+      await page.locator('.gallery-card:focus').click();
+    await click('quorum, AP');
       await page.getByRole('status').getByText('Right').waitFor();
       await picture('prediction');
       await click('Run it, and see why');
@@ -61,7 +62,9 @@ for (const [name, launch] of Object.entries(browsers)) {
       await picture('lesson');
 
       await click('Gallery');
-      await type('postgres --load 100/s');
+      await type('postgress —load 100/s');
+    assert.match(await page.getByRole('alert').innerText(), /^(?!.*reinstall).*postgres\b/s);
+    await type('postgres --load 100/s');
       await done();
       await click('Lose a zone');
       await page.locator('.cause summary', {hasText: 'outage'}).waitFor();

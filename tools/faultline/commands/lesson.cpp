@@ -116,7 +116,10 @@ void suggest_lessons(std::vector<std::string> words) {
     words = {what_if::unknown_words().back()};
     std::ranges::replace(words[0], '_', ' ');
   }
-  if (words.empty() || !os::can_execute("node")) return;
+  // The lab in a browser has the program without the course's scripts.
+  if (words.empty() || !os::can_execute("node") ||
+      !std::filesystem::exists(installed_file("course")))
+    return;
   const auto script = course_script("list.mjs", {{"words", words}, {"isHint", true}});
   in_child([&] { return become_script(script); }, console());
 }

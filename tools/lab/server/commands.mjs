@@ -26,10 +26,16 @@ function wordsOf(line) {
   const words = (typed.match(/(?:"[^"]*"|'[^']*'|\S)+/g) ?? []).map((word) =>
     word.replace(/"([^"]*)"|'([^']*)'/g, '$1$2'),
   );
+  if (/^(faultline|compare|cap|plot|explain|capacity|resilience|hunt|sweep)$/.test(words[0])) {
+    throw new Refusal(
+      400,
+      'The field runs one design, as after faultline run. Then press Pin to compare it, or a tool such as Explain.',
+    );
+  }
   if (!/^\w[\w/-]*([:+]|$)/.test(words[0] ?? '') || words[0].includes('..')) {
     throw new Refusal(400, 'Begin with a name, such as app+postgres. To open a file, use faultline lab FILE.');
   }
-  const option = words.find((word) => /^--(out|plugin)/.test(word));
+  const option = words.find((word) => /^--(out|plugin|help)/.test(word));
   if (option) throw new Refusal(400, `${option} works only in the terminal. Remove it.`);
   return words;
 }

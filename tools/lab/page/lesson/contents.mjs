@@ -72,21 +72,13 @@ export function search(query, hasScenarios) {
   return {refusal, terms, found: firstOfEach(found, 'id').slice(0, maxMatches)};
 }
 
-/** @typedef {import('../../../course/entries.mjs').Entry} Entry */
-
-/** A design has no section in the lab, so its scenario opens. @param {Entry} entry */
-export function openEntry({id, name}) {
+/** A design has no section in the lab, so its scenario opens. @param {import('../../../course/entries.mjs').Entry} entry */
+function entryCard({id, label, name}) {
   const section = allSections().find((each) => each.id === id);
   const [path] = name.split(' ');
   const file = `${/^designs\/[^/]+$/.test(path) ? `${path}/${path.split('/')[1]}` : path}.json`;
-  return section ? study(section) : openScenario(file);
-}
-
-/** @param {Entry} entry */
-function entryCard(entry) {
-  const section = allSections().find(({id}) => id === entry.id);
-  return section ? card(section) : html`<button key=${entry.id} class="gallery-card"
-    data-id=${entry.id} onClick=${() => openEntry(entry)}><strong>${entry.label}</strong></button>`;
+  return section ? card(section) : html`<button key=${id} class="gallery-card" data-id=${id}
+    onClick=${() => openScenario(file)}><strong>${label}</strong></button>`;
 }
 
 /** @param {ReturnType<typeof search>} props */

@@ -76,6 +76,7 @@ export function Prediction({section}) {
         onClick=${() => choose(choice)}>${choice}</button>`,
     )}</div>
     <p role="status">${guess.value && `${right.includes(guess.value) ? 'Right' : 'Not quite'}. ${result}.`}</p>
+    <button class="quiet" onClick=${() => (asked.value = null)}>Back</button>
     <button class="proceed ${guess.value ? 'primary' : 'quiet'}" onClick=${proceed}>
       ${guess.value ? 'Run it, and see why' : 'Skip'}</button>
   </dialog>`;

@@ -4,7 +4,7 @@ import {useState} from 'preact/hooks';
 
 import {getGallery, manual} from '../api.mjs';
 import {applyEdit} from '../editor/text.mjs';
-import {CoreEntries, FoundEntries, Lessons, openEntry, search} from '../lesson/contents.mjs';
+import {CoreEntries, FoundEntries, Lessons, search} from '../lesson/contents.mjs';
 import {course} from '../lesson/entry.mjs';
 import {PredictionSwitch} from '../lesson/prediction.mjs';
 import {openFile} from '../state.mjs';
@@ -95,21 +95,13 @@ function Cards({entries, folds}) {
     </button>`}`;
 }
 
-/** @param {string} asked @param {Entry[]} [entries] */
-function lookUp(asked, entries) {
-  const found = (entries ?? []).filter((each) => matches(each, asked.toLowerCase().split(/\s+/)));
-  return {found, inCourse: search(asked, found.length > 0)};
-}
-
 export function Gallery() {
   const {value, error} = useTask(() => getGallery(), []);
-  const asked = isLine(query.value) ? '' : query.value.trim();
-  const browsing = asked === '';
-  const {found, inCourse} = lookUp(asked, value);
-  const openFirst = (/** @type {string} */ words) => {
-    const {found: [scenario], inCourse: {found: [entry]}} = lookUp(words, value);
-    return entry ? openEntry(entry) : scenario && openScenario(scenario.id);
-  };
+  const asked = isLine(query.value) ? '' : query.value;
+  const words = asked.toLowerCase().split(/\s+/).filter(Boolean);
+  const browsing = words.length === 0;
+  const found = /** @type {Entry[]} */ (value ?? []).filter((each) => matches(each, words));
+  const inCourse = search(asked, found.length > 0);
   const section = (/** @type {string[]} */ [group, title, about]) => {
     const entries = found.filter((each) => each.group === group);
     if (entries.length === 0) return null;
@@ -135,7 +127,7 @@ export function Gallery() {
         <${PredictionSwitch} />
       </nav>
     </header>
-    <${Start} onWords=${openFirst} />
+    <${Start} />
     ${course.value.problems.map(
       (text) =>
         html`<p class="task-error" role="alert">Left out until the lab restarts: ${text}</p>`,

@@ -59,13 +59,18 @@ function isName(word) {
   return [...Object.keys({...presets, ...parts}), ...aliases].includes(word.toLowerCase());
 }
 
+/** Keyboards turn two hyphens into a dash, and people space out chains. @param {string} typed */
+const tidied = (typed) => typed.trim().replace(/ [–—](?=\w)/g, ' --').replaceAll(' + ', '+');
+
 /** A line has an option, or begins with a chain, a setting or a scenario. @param {string} typed */
 export function isLine(typed) {
+  typed = tidied(typed);
   const [, first = '', mark] = /^\s*([\w-]+)([+:/])\w/.exec(typed) ?? [];
   const folders = ['scenarios', 'designs', 'incidents', 'challenges'];
   folders.push(...course.value.lessons.map(({folder}) => folder));
   const isKnown = mark === '/' ? folders.includes(first) : isName(first);
-  return isKnown || isLink(typed) || /^\s*faultline\s|\s--\w/.test(typed);
+  const isQuestion = typed.endsWith('?');
+  return (isKnown && !isQuestion) || isLink(typed) || /^\s*faultline\s|\s--\w/.test(typed);
 }
 
 /** @param {File} file */
@@ -74,15 +79,18 @@ async function openCopy(file) {
   await openDesign({text: await file.text()});
 }
 
-/** @param {{onWords: (words: string) => unknown}} props */
-export function Start({onWords}) {
+/** The best match need not be the answer, so it is only offered. */
+const focusFirstFound = () =>
+  /** @type {HTMLElement | null} */ (document.querySelector('.gallery-card'))?.focus();
+
+export function Start() {
   const problem = useSignal('');
   const report = (/** @type {Error} */ error) => (problem.value = error.message);
   const onSubmit = (/** @type {Event} */ event) => {
     event.preventDefault();
-    const typed = query.value.trim();
+    const typed = tidied(query.value);
     if (isLine(typed) || isName(typed)) openLine(typed).then(() => (query.value = ''), report);
-    else if (typed) onWords(typed);
+    else requestAnimationFrame(focusFirstFound);
   };
   const onInput = (/** @type {any} */ {target}) => {
     query.value = target.value;
