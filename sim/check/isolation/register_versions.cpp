@@ -175,9 +175,7 @@ class RegisterObserver {
   void drop_cycles(std::size_t first) {
     auto& all = observations_.successions;
     const auto mine = std::span(all).subspan(first);
-    std::sort(mine.begin(), mine.end(), [](const Succession& a, const Succession& b) {
-      return std::tie(a.earlier, a.later, a.how) < std::tie(b.earlier, b.later, b.how);
-    });
+    std::sort(mine.begin(), mine.end(), in_witness_order);
     const Components components =
         find_components(index_.size(), [&](std::uint32_t version, std::uint32_t& cursor) {
           if (cursor == 0) {

@@ -458,10 +458,7 @@ void suppose_order(const TransactionHistory& history, const DependencyGraph& gra
       before = version;
     }
   }
-  std::sort(observations.successions.begin(), observations.successions.end(),
-            [](const Succession& a, const Succession& b) {
-              return std::tie(a.earlier, a.later, a.how) < std::tie(b.earlier, b.later, b.how);
-            });
+  std::sort(observations.successions.begin(), observations.successions.end(), in_witness_order);
 }
 
 }  // namespace faultline::isolation

@@ -175,10 +175,7 @@ Observations observe(const TransactionHistory& history, const IsolationOptions& 
   Observations observations(history);
   observe_lists(history, options, observations, findings);
   observe_registers(history, options, observations, findings);
-  std::sort(observations.successions.begin(), observations.successions.end(),
-            [](const Succession& a, const Succession& b) {
-              return std::tie(a.earlier, a.later, a.how) < std::tie(b.earlier, b.later, b.how);
-            });
+  std::sort(observations.successions.begin(), observations.successions.end(), in_witness_order);
   std::sort(observations.reads.begin(), observations.reads.end(),
             [](const VersionRead& a, const VersionRead& b) {
               return std::tie(a.version, a.reader, b.updates) <

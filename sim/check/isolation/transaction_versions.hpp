@@ -8,6 +8,7 @@
 #include <limits>
 #include <map>
 #include <span>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -92,6 +93,12 @@ struct Succession {
   VersionId later;         ///< its writer committed
   TransactionId shown_by;  ///< or no_transaction
   Shown how;
+};
+
+/// The order has no ties, so that every standard library picks the same witness.
+inline constexpr auto in_witness_order = [](const Succession& a, const Succession& b) {
+  return std::tie(a.earlier, a.later, a.how, a.shown_by) <
+         std::tie(b.earlier, b.later, b.how, b.shown_by);
 };
 
 /// A committed transaction read what others wrote (or nil).
