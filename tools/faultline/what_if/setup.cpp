@@ -90,7 +90,8 @@ std::vector<std::string> setup_of(const Scenario& scenario, bool brief, bool is_
                                  service.is_cluster() || service.copies > 1 ? "of" : "on")
                    : "",
         with_count(settings.value("nodes", service.nodes_each()),
-                   source_of(service) && !settings.contains("concurrency") ? "consumer" : "node")));
+                   source_of(service) && settings.value("concurrency", Json(1)) == 1 ? "consumer"
+                                                                                     : "node")));
     if (service.is_cluster())
       phrases.back() += " on " + with_count(hosts_in_use(service, shards), "host");
     if (!brief && settings.value("work", Json()) == "0s" && !settings.contains("write_work") &&
