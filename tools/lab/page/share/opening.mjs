@@ -14,9 +14,15 @@ import {
   text,
 } from '../state.mjs';
 
+/** @type {string[] | undefined} They do not change, and each edit's address needs them. */
+let shippedIds;
+
 /** A link never names a file of the user's, which Save would replace. @param {string} [id] */
-const galleryId = async (id) =>
-  id && (await getGallery()).find((entry) => entry.id === id && entry.group !== 'saved')?.id;
+async function galleryId(id) {
+  if (!id) return id;
+  shippedIds ??= (await getGallery()).filter(({group}) => group !== 'saved').map((each) => each.id);
+  return shippedIds.includes(id) ? id : undefined;
+}
 
 /** @returns {Promise<import('./link.mjs').Design>} */
 export const currentDesign = async () => ({
