@@ -1,12 +1,31 @@
 #include "models/serving/application/locks.hpp"
 
 #include <algorithm>
+#include <span>
 
 #include <fmt/format.h>
 
 #include "models/messaging/records/checks.hpp"
 
 namespace faultline::application {
+
+void mark_locks(std::vector<Step>& steps) {
+  for (auto hold = steps.begin(); hold != steps.end(); ++hold) {
+    if (!hold->hold || !hold->ttl) continue;
+    std::vector<Step*> writes;
+    for (Step& step : std::span(hold + 1, steps.end())) {
+      if (step.table == hold->table && step.key == hold->key &&
+          (step.remove == hold->hold || step.compare_and_set == hold->hold))
+        writes.push_back(&step);
+    }
+    const auto is_permanent = [](const Step* step) { return !step->remove && !step->ttl; };
+    if (writes.empty() || std::ranges::any_of(writes, is_permanent)) continue;
+    hold->lock_role = LockRole::takes;
+    for (Step* step : writes)
+      step->lock_role =
+          step->remove || step == writes.back() ? LockRole::releases : LockRole::renews;
+  }
+}
 
 bool Locks::grant(const std::shared_ptr<LockHolder>& holder, Time now, LockTally& tally) {
   auto& others = holders_[{holder->store, holder->key}];

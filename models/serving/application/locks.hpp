@@ -9,12 +9,17 @@
 #include <utility>
 #include <vector>
 
+#include "models/serving/application/step.hpp"
 #include "sim/model/registry.hpp"
 
 namespace faultline::application {
 
 inline constexpr EventKind lock_granted_twice =
     counter_metric("locks_granted_twice", {.headline = true, .better = MetricStyle::Better::less});
+
+/// Gives the steps of one list their roles.
+/// The last write to a hold's row releases it, unless that write makes the hold permanent.
+void mark_locks(std::vector<Step>& steps);
 
 /// Its request owns it.
 struct LockHolder {

@@ -567,25 +567,6 @@ class StepResolver {
   bool all_resolved_ = true;  ///< false if a step names a service that has a problem
 };
 
-/// The last write to a hold's row releases it, unless that write makes the hold permanent.
-void mark_locks(std::vector<Step>& steps) {
-  for (auto hold = steps.begin(); hold != steps.end(); ++hold) {
-    if (!hold->hold || !hold->ttl) continue;
-    std::vector<Step*> writes;
-    for (Step& step : std::span(hold + 1, steps.end())) {
-      if (step.table == hold->table && step.key == hold->key &&
-          (step.remove == hold->hold || step.compare_and_set == hold->hold))
-        writes.push_back(&step);
-    }
-    const auto is_permanent = [](const Step* step) { return !step->remove && !step->ttl; };
-    if (writes.empty() || std::ranges::any_of(writes, is_permanent)) continue;
-    hold->lock_role = LockRole::takes;
-    for (Step* step : writes)
-      step->lock_role =
-          step->remove || step == writes.back() ? LockRole::releases : LockRole::renews;
-  }
-}
-
 /// Marks the steps that give out a stock or a key. A new key has no other bidder, and a cache may
 /// drop a hold at any time.
 void mark_sales(Services services, std::vector<Step>& steps, bool is_new_key) {
