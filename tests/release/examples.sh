@@ -1,6 +1,7 @@
 #!/bin/bash
-# The exit status of each command that the README and --help of a release showed. Frozen: add the
-# commands of a new release, and change no status. Prints what is wrong, and fails if anything is.
+# The exit status of each command that the README, --help and the manual of a release showed.
+# Frozen: add the commands of a new release, and change no status. Prints what is wrong, and fails
+# if anything is.
 #
 #   tests/release/examples.sh PROGRAM [--quick]
 #
@@ -131,6 +132,110 @@ slow 0 run cache/write-back --load 2x
 slow 0 compare cap/quorum-cp cap/quorum-ap --out comparison --open
 slow 0 compare cap/quorum-cp cap/quorum-ap --trials 20 -j 2
 serves lab cache/write-back
+
+# ---- e31d5155: the README, --help, and docs/start ------------------------------------------------
+tar -xf "$here/e31d5155/examples.tar.xz" || exit 2
+example 0 run docs/examples/web-stack.json -- "${light[@]}"
+slow 0 cap etcd cassandra:ONE --seeds 1
+example 0 lessons week 1
+slow 0 lessons --cards cards.txt
+slow 0 plot cache/write-back
+example 0 run raft --crash leader -- "${light[@]}"
+example 0 models
+slow 0 compare quorum:cp quorum:ap --regions 3 --partition no-majority
+example 0 validate docs/tutorial/*.json
+for step in 01-server 02-load 03-balancer 04-pool 05-cache 06-replica 08-deploy; do
+  slow 0 run "docs/tutorial/$step.json"
+done
+slow 0 compare docs/tutorial/07-{cp,ap}.json
+slow 0 resilience docs/tutorial/09-nines.json
+slow 0 run docs/tutorial/10-bill.json --verbose
+slow 0 explain docs/tutorial/04-pool.json -j 2
+slow 0 capacity docs/tutorial/10-bill.json -j 2
+slow 0 run docs/tutorial/06-replica.json --trials 20 -j 2
+example 0 models application
+
+# ---- e31d5155: docs/guides -----------------------------------------------------------------------
+# runs WORDS...: a command that succeeds. --quick only validates its scenarios and options.
+runs() { if [[ $mode == --quick ]]; then expect 0 validate "${@:2}"; else expect 0 "$@"; fi; }
+
+runs run docs/examples/catalog.json
+runs run docs/examples/catalog.json --crash cache@10s+10s --set api.pool_size=15
+slow 0 capacity docs/first-bill.json --where "latency.p99 < 10ms"
+slow 0 resilience docs/first-bill.json
+slow 0 run docs/first-bill.json --verbose
+runs run cassandra:QUORUM --crash 2@10s+10s --duration 25s --load 500/s
+slow 0 explain cassandra:QUORUM --crash 2@10s+10s --duration 25s --load 500/s
+slow 0 plot quorum:cp quorum:ap --regions 3 --partition minority --y availability,stale_reads \
+  --series side
+slow 0 plot postgres mongodb cassandra --pattern ycsb-a --x throughput --y p99
+slow 0 plot mongodb:w:1 --load 60/s --partition minority@10s+30s --duration 60s --show operations
+slow 0 plot quorum:ap,N=5 --regions 5 --keys 100 --y fresh_reads --series R=1..3
+slow 0 plot raft --nodes 5 --partition minority@3s+4s --crash leader@10s+3s --duration 16s \
+  --show roles
+slow 0 plot raft:election_timeout_min=150ms,heartbeat=75ms --nodes 5 --crash leader \
+  --cdf election_time --series election_timeout_max=151ms,175ms,300ms
+slow 0 plot quorum:ap --regions 3 --show stale_read
+slow 0 plot cassandra:{ONE,QUORUM,ALL} --regions 3 --cdf read_latency,write_latency
+slow 0 plot mysql --writes 100% --change load=10x@10s+5s --y goodput,lag
+slow 0 plot mongodb --shards 8 --x shard --series keys=uniform,zipf
+slow 0 plot mongodb --shards 4 --change shards=5 --keys uniform --x partitioner=modulo,consistent \
+  --y keys_moved
+slow 0 plot mongodb --x shards=1,2,4,8 --series keys=uniform,hot --y capacity --load 5000/s \
+  --duration 5s
+slow 0 plot cache --x entries=100,300,1000 --series eviction=lru,lfu,fifo --y hit_ratio
+slow 0 plot app+kafka+worker+postgres --change load=5x@10s+10s --x time --y backlog
+slow 0 plot lb+app --series lb.retries=0,3 --change load=4x@10s+5s --y goodput
+slow 0 plot lb+app+redis+postgres --x app.nodes=2..6 --y capacity
+slow 0 compare cassandra:ONE cassandra:QUORUM --keys 10 --duration 5s --trials 10 --verbose
+slow 0 sweep cassandra:W=1 --vary R=1..3 --keys 10 --duration 5s --trials 5 --out quorums
+slow 0 frontier cassandra:W=1 --vary R=1..3 --keys 10 --duration 5s \
+  --where "stale_reads < 0.02%" --minimize latency.mean
+slow 0 cap etcd cassandra:ONE redis --seeds 1
+slow 0 cap mongodb --variants
+runs run mongodb --crash leader
+runs run raft --partition minority
+runs run mongodb --pause leader@10s+3s
+slow 1 hunt redis --out out/redis-broken.json
+slow 1 run out/redis-broken.json
+slow 0 hunt etcd --load 200/s --seeds 10 --faults crash,clock,lost_disk --check monotonic_reads
+example 1 check docs/examples/stale-read.edn --initial 0
+slow 0 import traces.jsonl.gz --out out/mine.json
+slow 0 capacity out/mine.json --trials 1
+runs run kafka --load 3000/s --set billing.concurrency=2
+runs run kafka --load 1000/s --crash billing/0 --set billing.idempotent=true
+runs run docs/examples/balancer.json
+runs run scenarios/microservice/fan-out.json
+slow 1 run scenarios/microservice/retry-storm.json --set gateway.retry_budget=0.1
+runs compare quorum:ap quorum:ap,R=2 quorum:ap,R=2,W=2 --regions 3
+runs run postgres:synchronous --set read_from=followers --set lag=100ms \
+  --pattern read-your-writes:50ms
+slow 0 run docs/examples/catalog.json --duration 5s --trace --verbose --out traced
+runs run docs/examples/leader-crash.json
+example 0 init url-shortener --out shortener.json
+runs run mongodb --shards 4 --keys hot
+runs run mongodb --shards 4 --crash db.1/primary
+slow 0 run postgres --crash leader --trials 5
+runs run cassandra --nodes 6 --regions 3 --load 2000/s --writes 10%
+runs compare raft:nodes=3 raft:nodes=5 --crash 2
+runs run docs/first-bill.json --load 100/s --crash zone
+runs compare postgres postgres:synchronous --regions 3 --load 200/s --set lag=100ms \
+  --set clients.client=failover --crash region
+runs compare raft:regions=2 raft:regions=3 --load 200/s --crash region
+
+# ---- e31d5155: docs/reference --------------------------------------------------------------------
+runs run kafka:acks=1 --load 100/s --pause leader@10s+20s
+runs compare postgres:repeatable_read mysql:repeatable_read --pattern lost-update
+runs compare mongodb:w=1 mongodb:w=majority --partition minority
+slow 0 run etcd --trace-window 1.5s..2s --out window
+slow 0 plot mongodb etcd --partition minority --y read_availability,write_availability --series side
+slow 0 plot postgres mongodb --crash leader --load 50/s --cdf outage
+example 0 plot result --y availability,p99 --out stored.csv
+slow 0 cap kafka kafka:acks=1
+slow 0 sweep quorum --vary crash=0..2 --vary load=500,2k --out crashes
+slow 0 compare postgres:nodes=2 postgres:nodes=3 --resilience
+example 0 check result/history.jsonl --level all
+slow 0 hunt postgres --check convergence
 
 (( problems == 0 )) || exit 1
 echo "release examples: no problems"

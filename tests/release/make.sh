@@ -56,3 +56,6 @@ pack() {
 }
 pack -C results . > "$fixtures/results.tar.xz"
 pack scenarios > "$fixtures/scenarios.tar.xz"
+# The files that the manual's commands name.
+pack -C "$tree" --exclude='*.svg' --exclude=import docs/{examples,tutorial,first-bill.json} \
+  > "$fixtures/examples.tar.xz"

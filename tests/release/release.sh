@@ -20,14 +20,14 @@ source "$here/results.sh"
 
 # By the commit of each release: how many scenarios it has, and how its sweeps name their program.
 declare -A scenario_count=([5dcfb85]=158 [59d1e52]=233 [7cc195e3]=255 [46eafd3d]=276
-                           [717e6c6c]=278 [bc7e1781]=284 [88df4c64]=287)
+                           [717e6c6c]=278 [bc7e1781]=284 [88df4c64]=287 [e31d5155]=291)
 declare -A sweep_version=([5dcfb85]="0.1.0" [59d1e52]="0.1.0, revision 4"
                           [7cc195e3]="0.3.0, revision 8" [46eafd3d]="0.4.0, revision 22"
                           [717e6c6c]="0.5.0, revision 27" [bc7e1781]="0.6.0, revision 32"
-                          [88df4c64]="0.7.0, revision 34")
+                          [88df4c64]="0.7.0, revision 34" [e31d5155]="0.8.0, revision 36")
 # The releases on which --quick runs each check. The newest has the keys and questions of all
 # others, and the oldest stored folders of a kind differ most from today's.
-newest=88df4c64
+newest=e31d5155
 declare -A sample=([keys_and_columns]=$newest [questions]=$newest [reproduce]="5dcfb85 $newest"
                    [sweeps]=5dcfb85 [reports]=7cc195e3 [import]=7cc195e3 [cap]=46eafd3d
                    [plots]=717e6c6c [hunts]=717e6c6c)
@@ -102,7 +102,8 @@ check_keys_and_columns() {
   for name in run web printed.json verdict.json trials comparison sweep frontier design capacity \
               large explanation resilience nines.json web.stream window progress.jsonl \
               lab.json cap cluster driver slides.txt what-if versus backlog.json plots charts \
-              drawn.txt hunt.json patterns.json starters.txt chain; do
+              drawn.txt hunt.json patterns.json starters.txt chain isolation monotonic tombstones \
+              lock resized named; do
     [[ ! -e $1/$name ]] || pairs+=("$1/$name" "new/$name")
   done
   while read -r services; do  # the metrics of each model
@@ -145,7 +146,7 @@ reproduces() {
 check_reproduce() {
   local name
   for name in run web printed.json trials comparison design large partial changed cluster driver \
-              what-if versus chain; do
+              what-if versus chain isolation monotonic tombstones lock resized; do
     [[ ! -e $1/$name ]] || reproduces "$1/$name"
   done
   reproduces "$1/sweep" --run 3

@@ -145,6 +145,18 @@ write_results() {
   # New in 88df4c64.
   expect 0 run lb+app+redis+postgres --crash redis@3s+3s "${light[@]}" --out "$to/chain" --no-report
 
+  # New in e31d5155.
+  local brief=(--duration 4s --no-report --no-history)
+  expect 0 compare postgres:{repeatable_read,serializable} --pattern write-skew "${brief[@]}" \
+    --out "$to/isolation"
+  expect 0 run postgres:read_from=followers,lag=100ms --pattern monotonic-reads --load 50/s \
+    --keys 3 "${brief[@]}" --out "$to/monotonic"
+  expect 0 run cassandra --pattern deletes --load 20/s "${brief[@]}" --out "$to/tombstones"
+  expect 0 run redis --pattern lock:500ms --keys 3 "${brief[@]}" --out "$to/lock"
+  expect 0 run lb+app+postgres --change app.nodes=4@2s --load 20/s "${brief[@]}" --out "$to/resized"
+  expect 0 sweep "$swept" --vary R=1,2 --trials 1 --no-report --out "$to/named"
+  expect 0 plot cache/write-back --out "$to/charts/lesson.csv"
+
   (cd "$to" && find . -name '*.html' -o -name '*.svg' -o -name '*.vl.json') | sort > drawn.txt
   mv drawn.txt "$to"
 }
