@@ -10,6 +10,7 @@
 #include "sim/run/run.hpp"
 #include "sim/run/wording.hpp"
 #include "sim/scenario/schema/metric_names.hpp"
+#include "sim/scenario/workload/sessions.hpp"
 
 namespace faultline {
 namespace {
@@ -156,11 +157,9 @@ std::vector<std::string> names_of_sides(const Run& run, std::uint16_t workload,
 }
 
 std::set<std::uint32_t> sites_of(const Run& run, std::uint16_t workload) {
-  std::set<std::uint32_t> sites;
-  for (const auto& [site, share] : run.scenario().workloads[workload].from) {
-    if (share > 0) sites.insert(site);
-  }
-  return sites;
+  const WorkloadSettings& settings = run.scenario().workloads[workload];
+  const auto sites = deal_sessions(std::max(settings.sessions, 1U), settings.from);
+  return {sites.begin(), sites.end()};
 }
 
 Sides numbered_sides(const Run& run, std::uint16_t workload, const SitesBySide& groups) {

@@ -117,7 +117,7 @@ Json workload_schema(const Registry& registry) {
         {{"enum", presets},
          {"description", "operation mix, key distribution and sizes of a YCSB workload"}}},
        {"from",
-        {{"description", "regions or zones of the clients; default: all regions"},
+        {{"description", "regions or zones of the clients; default: every region and zone"},
          {"anyOf", {reference("names"), shares}}}},
        {"arrivals", arrivals_schema()},
        {"keys", described(keys_schema(), "key space and key distribution")},

@@ -1,6 +1,7 @@
 #include "sim/scenario/topology/client_sites.hpp"
 
 #include <algorithm>
+#include <map>
 
 #include <fmt/format.h>
 
@@ -72,14 +73,61 @@ void read_client_shares(Reading& reading, WorkloadSettings& settings, const Loca
   if (!any) reading.problem(at.pointer, "no region has a share above zero");
 }
 
+/// By region: all its zones if a service spans several of them, and otherwise none. Zones that
+/// each hold a service of their own are tiers, and not availability zones.
+std::vector<std::vector<std::uint32_t>> zones_for_clients(const Scenario& scenario) {
+  const Topology& topology = scenario.topology;
+  std::vector<bool> spanned(topology.regions.size());
+  for (const ServiceSettings& service : scenario.services) {
+    std::map<std::uint32_t, std::uint32_t> first_zones;
+    for (const HostId id : service.hosts) {
+      const Host& host = topology.hosts[index_of(id)];
+      if (first_zones.emplace(host.region, host.zone).first->second != host.zone)
+        spanned[host.region] = true;
+    }
+  }
+  std::vector<std::vector<std::uint32_t>> zones(spanned.size());
+  for (std::uint32_t zone = 0; zone < topology.zones.size(); ++zone) {
+    const std::uint32_t region = topology.zones[zone].region;
+    if (spanned[region]) zones[region].push_back(zone);
+  }
+  return zones;
+}
+
+/// Gives each region an equal share, which its zones divide. Returns that as a value of "from".
+Json place_everywhere(Scenario& scenario, WorkloadSettings& settings) {
+  const auto zones = zones_for_clients(scenario);
+  std::size_t max_zones = 1;
+  for (const auto& each : zones) max_zones = std::max(max_zones, each.size());
+  Json names = Json::array();
+  Json shares;
+  // All first zones come first, so that a few sessions are still in different regions.
+  for (std::size_t i = 0; i < max_zones; ++i) {
+    for (std::uint32_t region = 0; region < zones.size(); ++region) {
+      const std::size_t places = std::max<std::size_t>(zones[region].size(), 1);
+      if (i >= places) continue;
+      std::string name = scenario.topology.regions[region];
+      std::uint32_t site = region;
+      if (places > 1) {
+        name = scenario.topology.zones[zones[region][i]].name;
+        site = site_in_zone(scenario, zones[region][i]);
+        settings.zones[site] = {name, region};
+      }
+      const double share = static_cast<double>(max_zones) / static_cast<double>(places);
+      settings.from.emplace_back(site, share);
+      names.push_back(name);
+      shares[name] = share;
+    }
+  }
+  return names.size() == max_zones * zones.size() ? names : shares;
+}
+
 }  // namespace
 
 void read_client_sites(Reading& reading, ObjectReader& workload, WorkloadSettings& settings) {
   const auto at = workload.take("from");
   if (!at) {
-    const auto& regions = reading.scenario.topology.regions;
-    for (std::uint32_t i = 0; i < regions.size(); ++i) settings.from.emplace_back(i, 1.0);
-    reading.fill(workload.at("from"), regions);
+    reading.fill(workload.at("from"), place_everywhere(reading.scenario, settings));
   } else if (at->value->is_object()) {
     read_client_shares(reading, settings, *at);
   } else {

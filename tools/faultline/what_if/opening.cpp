@@ -81,6 +81,7 @@ Document open_store(const Line& line) {
   }
   Json& clients = design["workloads"]["clients"];
   if (shape.regions.size() < 2) {
+    // Even a single node has them in every zone, like the stores that it is compared with.
     const std::string region = shape.regions.empty() ? "us-east-1" : shape.regions.front();
     clients["from"] = Json::array({region + "/a", region + "/b", region + "/c"});
   } else {

@@ -440,7 +440,6 @@ void Question::finish(double timer, const std::optional<std::uint64_t>& seed) {
       !line_.has(Layer::incident))
     return;
   if (is_generated()) spread_replica_reads();
-  if (!is_resumed_ && !is(Line::Source::file)) spread_over_zones(document_, read());
   // Faults name the nodes and sites of a store as it was typed, whatever shards it gets here.
   const Scenario unsharded = read();
   const Json as_typed = document_.root();

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <optional>
-#include <set>
 
 #include <fmt/format.h>
 
@@ -160,28 +159,6 @@ Json workload_edits(const std::string& option, const std::string& value, const S
       edits[pointer_to("/workloads", workload.name) + "/" + path] = each;
   }
   return edits;
-}
-
-void spread_over_zones(Document& document, const Scenario& scenario) {
-  const Topology& topology = scenario.topology;
-  for (std::size_t i = 0; i < scenario.workloads.size(); ++i) {
-    std::vector<std::set<std::string>> zones(topology.regions.size());
-    for (const HostId id : scenario.services[target_of(scenario, i)].hosts) {
-      const Host& host = topology.hosts[index_of(id)];
-      zones[host.region].insert(topology.zones[host.zone].name);
-    }
-    constexpr double region_weight = 6;  // two or three zones get whole numbers
-    Json weights;
-    for (std::size_t region = 0; region < zones.size(); ++region) {
-      if (zones[region].size() < 2) zones[region] = {topology.regions[region]};
-      for (const std::string& place : zones[region])
-        weights[place] = region_weight / static_cast<double>(zones[region].size());
-    }
-    const std::string from = pointer_to("/workloads", scenario.workloads[i].name) + "/from";
-    if (weights.size() > zones.size() && weights.size() <= scenario.workloads[i].sessions &&
-        !document.root().contains(Json::json_pointer(from)))
-      document.set(from, (zones.size() == 1 ? Json(zones[0]) : weights).dump());
-  }
 }
 
 Json load_change(const std::string& load, const Scenario& scenario) {

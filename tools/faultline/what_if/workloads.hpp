@@ -18,10 +18,6 @@ Json workload_edits(const std::string& option, const std::string& value, const S
 /// The same for a change to the load "2k" or "3x" during the run.
 Json load_change(const std::string& load, const Scenario& scenario);
 
-/// Puts clients without a place into every zone of their target. They would all be in the first
-/// zone of their region, on one side of any partition, and leave the other nodes idle.
-void spread_over_zones(Document& document, const Scenario& scenario);
-
 /// Whether a value of --keys is their number, and not their distribution.
 inline bool is_key_count(const std::string& value) {
   return value.find_first_of("-0123456789") == 0;

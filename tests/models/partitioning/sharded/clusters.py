@@ -313,7 +313,8 @@ class OneShardDown(Case):
 
     def test_a_stall_of_too_few_requests_to_delay_recovery_is_mentioned(self):
         """One shard of 200 holds its 2 requests a second through an election of about 10 s."""
-        self.play(store({**MONGO, "shards": 200, "hosts": 9}, {"timeout": "60s"},
+        self.play(store({**MONGO, "shards": 200, "hosts": 9},
+                        {"timeout": "60s", "from": "us-east-1"},
                         faults=[{"at": "2s", "crash": "db.1/leader"}]))
         longest = self.app["latency"]["max"]
         self.assertAlmostEqual(longest, 10, delta=3)

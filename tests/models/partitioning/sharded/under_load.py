@@ -229,7 +229,7 @@ class Findings(ProgramCase):
                          ("cpu", 3, 3))
 
     def test_shards_that_no_request_met_count_as_unavailable(self):
-        shards = findings_of(store({"preset": "cockroachdb"}, 10,
+        shards = findings_of(store({"preset": "cockroachdb"}, 10, {"from": "us-east-1"},
                                    faults=[{"at": "5s", "crash": "db/1"}]))["episode"]["shards"]
         self.assertEqual(pick(shards, "service", "blocked", "of", "could_serve"),
                          ("db", 12, 36, False))
@@ -245,7 +245,8 @@ class Findings(ProgramCase):
 
     def test_keys_that_other_routers_serve_are_not_unavailable(self):
         sides = [["us-east-1/a"], ["us-east-1/b", "us-east-1/c"]]
-        found = findings_of(store({"preset": "postgres", "shards": 4}, 200, duration="40s",
+        found = findings_of(store({"preset": "postgres", "shards": 4}, 200, {"from": sides[0]},
+                                  duration="40s",
                                   faults=[{"at": "5s", "for": "25s", "partition": sides}]))
         self.assertEqual(pick(found["episode"]["shards"], "blocked", "of", "could_serve"),
                          (4, 4, True))
