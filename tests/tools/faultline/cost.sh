@@ -37,7 +37,7 @@ node -e 'const {findings} = require("./compared/findings.json");
   const saves = ({fields}) => fields.gains?.some(({metric}) => metric === "monthly cost");
   assert.deepEqual(findings.find(saves).fields.runs, ["shop"])' || failed=1
 # One more m6i.large, without the traffic that its zone adds, or noise in that to the internet.
-says 0 'a month .* \+70\.1 ' compare shop.json larger.json --trials 3 --verbose \
+says 0 'a month .* \+70\.08' compare shop.json larger.json --trials 3 --verbose \
   --set '/prices={"between_zones_per_gb": 0, "internet": 0}'
 says 0 'monthly cost' sweep shop.json --vary /services/api/nodes=3,4 --trials 2 --out swept \
   --no-report
