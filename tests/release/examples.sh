@@ -196,12 +196,12 @@ slow 0 cap mongodb --variants
 runs run mongodb --crash leader
 runs run raft --partition minority
 runs run mongodb --pause leader@10s+3s
-slow 1 hunt redis --out out/redis-broken.json
-slow 1 run out/redis-broken.json
+slow 1 hunt redis --out redis-broken.json
+slow 1 run redis-broken.json
 slow 0 hunt etcd --load 200/s --seeds 10 --faults crash,clock,lost_disk --check monotonic_reads
 example 1 check docs/examples/stale-read.edn --initial 0
-slow 0 import traces.jsonl.gz --out out/mine.json
-slow 0 capacity out/mine.json --trials 1
+slow 0 import traces.jsonl.gz --out imported/mine.json
+slow 0 capacity imported/mine.json --trials 1
 runs run kafka --load 3000/s --set billing.concurrency=2
 runs run kafka --load 1000/s --crash billing/0 --set billing.idempotent=true
 runs run docs/examples/balancer.json
