@@ -344,13 +344,16 @@ class StepResolver {
                               R"(or use "delay" here))",
                               store.name)};
     }
-    if (store.model->parameters().find("max_connections") == nullptr) {
+    const auto has = [&](const char* key) {
+      return store.model->parameters().find(key) != nullptr;
+    };
+    if (!has("max_connections") && (!has("cpu_fraction") || step.scan || step.query)) {
       throw StepProblem{step.work ? "work" : "delay",
                         fmt::format(R"("{}" takes no cost for a single query (set "work" there, )"
                                     "or write a step of its own for time that is spent here)",
                                     store.name)};
     }
-    if (store.hosts.empty() || store.model->parameters().find("cpu_fraction") == nullptr) return;
+    if (store.hosts.empty() || !has("cpu_fraction")) return;
     const ParameterValue given = store.parameter("cpu_fraction");
     if (const auto* fraction = std::get_if<double>(&given)) {
       step.query_split = CpuSplit{*fraction, core_share(store.hosts.front())};

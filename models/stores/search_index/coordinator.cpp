@@ -80,7 +80,10 @@ Task<Response> SearchIndex::serve(Request request) {
 }
 
 Task<Response> SearchIndex::put(Request request) {
-  const IndexDocument document{shard_of(parameters_, request.key), request.size, request.deadline};
+  const IndexDocument document{shard_of(parameters_, request.key), request.size, request.deadline,
+                               request.particulars().query_work};
+  if (const Duration delay = request.particulars().query_delay; delay > Duration::zero())
+    co_await context_.sleep(delay);
   const std::vector<std::uint32_t>& copies = in_sync(document.shard);
   while (!membership_.has_master() || copies.empty() || !membership_.hears(copies.front())) {
     co_await Sleep(context_.endpoint(), failure_poll, resources::coordination);
@@ -93,7 +96,10 @@ Task<Response> SearchIndex::put(Request request) {
 }
 
 Task<Response> SearchIndex::get(Request request) {
-  const FetchDocuments fetch{shard_of(parameters_, request.key), 1, true};
+  const FetchDocuments fetch{shard_of(parameters_, request.key), 1, true,
+                             request.particulars().query_work};
+  if (const Duration delay = request.particulars().query_delay; delay > Duration::zero())
+    co_await context_.sleep(delay);
   const Answered answered = co_await call_any_copy(fetch, request.deadline);
   if (answered.reply.error != Error::none) co_return failed_read(answered.reply.error);
   co_return documents_of(answered.reply.size);

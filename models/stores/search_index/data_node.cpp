@@ -95,7 +95,8 @@ Task<ShardReply> SearchIndex::on(EndpointId, IndexDocument document) {
   ShardCopy& copy = durable_.copies.at(shard);
   const Duration work = parameters_.work.sample_duration(random());
   indexing_.take();
-  co_await compute(work + index_cost(parameters_, copy, document.size, random()));
+  co_await compute(
+      document.query_work.value_or(work + index_cost(parameters_, copy, document.size, random())));
   co_await append_to_translog(document.size);
   indexing_.release();
   const Bytes stored = stored_size(parameters_, static_cast<double>(document.size));
@@ -113,6 +114,7 @@ Task<ShardReply> SearchIndex::replicate(IndexDocument document) {
     if (node != context_.number()) replicas.push_back(nodes()[node]);
   }
   document.to_replica = true;
+  document.query_work.reset();
   auto acks = ask(replicas, document);
   const auto is_done = [&](EndpointId replica) {
     return !is_in_sync(document.shard, context_.number_of(replica)) ||
@@ -208,7 +210,7 @@ Task<ShardReply> SearchIndex::on(EndpointId, FetchDocuments fetch) {
   if (!is_in_sync(fetch.shard, context_.number())) co_return ShardReply{Error::unavailable};
   Duration work = work_per_fetch * fetch.documents;
   if (fetch.by_id) work += parameters_.work.sample_duration(random());
-  co_await compute(work);
+  co_await compute(fetch.query_work.value_or(work));
   const bool empty = durable_.copies.at(fetch.shard).total().documents == 0;
   const double size = empty ? 0 : parameters_.document_size * fetch.documents;
   co_return ShardReply{Error::none, fetch.documents, static_cast<Bytes>(size)};

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string_view>
 
 #include "models/stores/search_index/segments.hpp"
@@ -24,6 +25,7 @@ struct IndexDocument {
   std::uint32_t shard = 0;
   Bytes size = 0;
   Time deadline = never;
+  std::optional<Duration> query_work{};  ///< It replaces the usual CPU time at the primary.
   bool to_replica = false;
   static bool once() { return true; }
   Bytes bytes() const { return bytes_beside_data + size; }
@@ -48,7 +50,9 @@ struct FetchDocuments {
   std::uint32_t shard = 0;
   std::uint32_t documents = 0;
   bool by_id = false;
+  std::optional<Duration> query_work{};  ///< It replaces the usual CPU time.
   static bool once() { return true; }
+  static Bytes bytes() { return 12; }
 };
 
 struct RecoveryChunk {

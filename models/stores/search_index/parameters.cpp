@@ -36,6 +36,9 @@ const ParameterTable<Parameters>& SearchIndex::parameters() {
                    "further CPU time of a put at each copy, per kB"),
       distribution("search_work", &Parameters::search_work, Unit::duration,
                    "further CPU time of a text search, per million documents in the shard"),
+      number("cpu_fraction", &Parameters::cpu_fraction, Unit::fraction,
+             "makes the `work` of an application's get or put elapsed time on an idle node: this "
+             "share is CPU time, the rest a wait off the CPU"),
       integer("search_queue", &Parameters::search_queue,
               "shard searches that a node holds at once; it rejects further ones")
           .between(1, 1e6),

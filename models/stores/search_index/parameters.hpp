@@ -25,6 +25,7 @@ struct Parameters {
   Distribution work = Distribution::constant(100e-6);
   Distribution index_work = Distribution::constant(100e-6);
   Distribution search_work = Distribution::lognormal(1e-3, 0.5);
+  std::optional<double> cpu_fraction;  ///< The calling application applies it.
   std::uint32_t search_queue = 1000;
 
   SearchType search = SearchType::text;
