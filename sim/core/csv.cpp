@@ -87,13 +87,17 @@ bool peek_cells(const CsvScanner& scanner, CsvRow& row) {
   return try_next(line, row);
 }
 
-/// Whether the row is data under this header, with a note beside it that mentions a heading.
+/// Whether the row is data under this header, with a note beside it that mentions a heading, or
+/// with a label and a value where the header has them too: "p99,25ms,slow" under "p50,10ms".
 bool has_heading_in_note(const CsvRow& row, const std::vector<CsvCell>& header,
                          const CsvTable::HeadingTest& is_heading) {
   bool is_data = false;
   bool has_note = false;
   for (std::size_t i = 0; i < header.size(); ++i) {
     const std::string& text = cell_at(row, i).text;
+    if (i + 1 < header.size() && is_heading(header[i].text) && is_heading(text) &&
+        starts_like_number(header[i + 1].text) && starts_like_number(cell_at(row, i + 1).text))
+      return true;
     is_data = is_data || (is_heading(header[i].text) && starts_like_number(text));
     has_note = has_note || (header[i].text.empty() && is_heading(text));
   }

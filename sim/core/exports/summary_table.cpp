@@ -4,6 +4,7 @@
 #include <cmath>
 #include <limits>
 #include <set>
+#include <tuple>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -11,6 +12,7 @@
 #include "sim/core/csv_values.hpp"
 #include "sim/core/exports/binned.hpp"
 #include "sim/core/exports/counter.hpp"
+#include "sim/core/exports/ranges.hpp"
 #include "sim/core/exports/selector.hpp"
 #include "sim/core/exports/transcript.hpp"
 #include "sim/core/exports/unit_row.hpp"
@@ -70,6 +72,9 @@ class SummaryReader {
   std::optional<Distribution> read() {
     const bool prometheus = table_.column(metric_name_column).has_value();
     if (prometheus) choose_metric();
+    if (const auto ranges = range_column()) {
+      if (const auto counts = count_column(*ranges)) return buckets_in_ranges(*ranges, *counts);
+    }
     const auto bounds = filled_column(is_bound_heading);
     if (bounds && (prometheus || column_.empty() || names_only(*bounds) || column_ == "value")) {
       if (const auto counts = count_column(*bounds)) return buckets_in_rows(*bounds, *counts);
@@ -97,6 +102,52 @@ class SummaryReader {
         filled = filled || starts_like_number(text) || percentile_named(text);
       });
       if (filled) return i;
+    }
+    return std::nullopt;
+  }
+
+  /// The columns in which most of the first rows pass the test.
+  template <class Test>
+  std::vector<std::size_t> columns_with(Test test) const {
+    constexpr std::size_t max_rows = 200;
+    std::map<std::size_t, std::size_t> passed;
+    std::size_t rows = 0;
+    table_.preview([&](const CsvRow& row) {
+      if (rows == max_rows) return;
+      ++rows;
+      for (std::size_t i = 0; i < row.cells.size(); ++i)
+        passed[i] += test(row.cells[i].text) ? 1U : 0U;
+    });
+    std::vector<std::size_t> columns;
+    for (const auto& [column, count] : passed) {
+      if (2 * count > rows) columns.push_back(column);
+    }
+    return columns;
+  }
+
+  /// The columns beside this one that have numbers, as remarks do not.
+  std::vector<std::size_t> numbers_beside(std::size_t column) const {
+    std::vector<std::size_t> columns = columns_with([](const std::string& text) {
+      return starts_like_number(text) && text.size() - text.find_last_of("0123456789") <= 5;
+    });
+    std::erase(columns, column);
+    return columns;
+  }
+
+  /// The column of labels such as "0-10". If no heading is known, the header is the row above them.
+  std::optional<std::size_t> range_column() {
+    if (table_.is_transcript() || (header_.empty() && table_.shown_header().empty()))
+      return std::nullopt;
+    for (const std::size_t column : columns_with(range_named)) {
+      if (!column_.empty() && !names_only(column)) continue;
+      std::string above;
+      bool found = false;
+      table_.preview([&](const CsvRow& row) {
+        found = found || range_named(cell_at(row, column).text);
+        if (!found) above = cell_at(row, column).text;
+      });
+      if (!above.empty()) table_.find_header([&](std::string_view cell) { return cell == above; });
+      return column;
     }
     return std::nullopt;
   }
@@ -183,8 +234,10 @@ class SummaryReader {
     for (std::size_t i = 0; i < header_.size(); ++i) {
       if (i != bounds && is_count_heading(header_[i].text)) return i;
     }
-    const bool pair = header_.size() == 2 && (column_.empty() || names_only(bounds));
-    return pair ? std::optional(1 - bounds) : std::nullopt;
+    if (!column_.empty() && !names_only(bounds)) return std::nullopt;
+    if (header_.size() == 2) return 1 - bounds;
+    const std::vector<std::size_t> numbers = numbers_beside(bounds);
+    return numbers.size() == 1 ? std::optional(numbers[0]) : std::nullopt;
   }
 
   double number_in(const CsvCell& cell, const NumberStyle& style, Unit unit) const {
@@ -237,6 +290,49 @@ class SummaryReader {
                      is_cumulative(buckets) ||
                          (rising && (split_heading(header_[bounds].text, unit_).name == "le" ||
                                      counted.starts_with("cumul"))));
+  }
+
+  /// A row for each range. Ranges that all begin at 0 are cumulative, unless their counts fall.
+  Distribution buckets_in_ranges(std::size_t ranges, std::size_t counts) {
+    if (ranges < header_.size()) take_unit_of(ranges);
+    const NumberStyle bound_style(table_, ranges);
+    const NumberStyle count_style(table_, counts, true);
+    BucketCounts buckets;
+    std::vector<std::tuple<CsvCell, double, double>> closed;  // These have a lower bound.
+    for (CsvRow row; table_.next(row);) {
+      const CsvCell& label = cell_at(row, ranges);
+      CsvCell count = cell_at(row, counts);
+      if (label.text.empty() || labels_total(label.text) || is_missing_value(count.text)) continue;
+      const WrittenRange range = range_named(label.text).value_or(WrittenRange{"", label.text});
+      const auto bound = [&](const std::string& text, const char* open) {
+        return bound_in({text.empty() ? open : text, label.line, label.column}, bound_style);
+      };
+      const double upper = bound(range.upper, "inf");
+      const double lower = range.lower.empty() ? 0 : bound(range.lower, "");
+      if (count.text.ends_with('%')) count.text.resize(count.text.find_last_not_of("% ") + 1);
+      buckets[upper] += number_in(count, count_style, Unit::none);
+      if (lower > 0) closed.emplace_back(label, lower, upper);
+    }
+    const auto has_end = [](const auto& each) { return std::isfinite(std::get<2>(each)); };
+    const auto finite = std::ranges::subrange(buckets.begin(), buckets.find(bound_in({"inf"}, {})));
+    const bool rising = std::ranges::is_sorted(finite, {}, &BucketCounts::value_type::second);
+    if (counts < header_.size() && in_lower_case(header_[counts].text).starts_with("cumul")) {
+      buckets = without_accumulation(std::move(buckets));
+    } else if (rising && std::ranges::distance(finite) > 1 &&
+               std::ranges::none_of(closed, has_end)) {
+      for (const auto& [upper, own] : without_accumulation({finite.begin(), finite.end()}))
+        buckets[upper] = own;
+      notes_.emplace_back(
+          "read the counts as cumulative (if they are not, write ranges such as 10-20)");
+    }
+    for (const auto& [label, lower, upper] : closed) buckets.try_emplace(lower, 0);
+    for (const auto& [label, lower, upper] : closed) {
+      if (buckets.upper_bound(lower) == buckets.find(upper)) continue;
+      throw CsvError(label,
+                     fmt::format("the range \"{}\" is empty, or overlaps another (correct it)",
+                                 shown_text(label.text)));
+    }
+    return histogram({buckets}, false);
   }
 
   /// A column for each bucket, and a row for each time.
@@ -344,6 +440,9 @@ class SummaryReader {
     if (header_.size() == 2 && column_.empty()) return 1 - ranks;
     const auto values = table_.column(column_.empty() ? "value" : column_);
     if (values && *values != ranks) return *values;
+    std::vector<std::size_t> numbers = numbers_beside(ranks);
+    std::erase_if(numbers, [&](std::size_t i) { return is_count_heading(header_[i].text); });
+    if (column_.empty() && numbers.size() == 1) return numbers[0];
     throw BadValue(
         fmt::format("name the column with the values of the percentiles, as in "
                     "empirical(FILE, COLUMN) (the file has {})",
@@ -447,6 +546,7 @@ class SummaryReader {
 
 bool is_summary_heading(std::string_view heading) {
   return is_bound_heading(heading) || is_percentile_heading(heading) ||
+         is_one_of(in_lower_case(heading), {"stat", "statistic"}) ||
          names_infinity(bound_in_heading(heading).value_or("")) ||
          (percentile_in_heading(heading) && !starts_like_number(heading));
 }

@@ -377,6 +377,43 @@ class Latency(Exports):
             with self.subTest(distribution=distribution, text=text):
                 self.check_delay(text, distribution, **wanted)
 
+    def test_percentiles_with_remarks(self):
+        for text in ["percentile,latency_ms,remark\n50,10,typical\n90,16.7,\n99.9,34.4,2 retries\n",
+                     "Statistic;Value (ms);note\np50;10;\np90;16,7;the SLO\np99.9;34,4;near the max\n",
+                     "p50,10ms,\np90,16.7ms,the SLO\np99.9,34.4ms,slow\n",
+                     "remark,quantile,count,time\nok,0.5,500,10ms\nok,0.9,900,16.7ms\n"
+                     "slow,0.999,999,34.4ms\n"]:
+            with self.subTest(text):
+                self.check_delay(text, "empirical(f)", p50=10, p90=16.7, mean=10.83)
+                self.assertIn("3 percentiles", self.said)
+        self.write_delay("percentile,read_ms,write_ms\n50,1,2\n99,3,4\n", "empirical(f)")
+        self.refused("name the column")
+
+    def test_buckets_as_ranges(self):
+        """A tenth up to 10 ms, 3 tenths to 20 ms and the rest to 100 ms: 0.5 + 4.5 + 36 ms."""
+        for heading, labels, counts in [
+                ("latency_ms,count", "0-10|10-20|20-100", "1 3 6"),
+                ("bucket,requests", "<10ms|10 – 20 ms|20ms to 0.1s|100+ ms", "1 3 6 0"),
+                ("Latency (ms),Share", "≤ 10|10..20|20—100|>100", "10% 30% 60% 0%"),
+                ("range_ms,n", '"(0, 10]"|"(10, 20]"|"(20, 100]"|Total', "1 3 6 10"),
+                ("", "0-10ms|10-20ms|20-100ms", "1 3 6"),
+                ("ms,count", "<=10|<=20|<=100|>=100", "1 4 10 0"),
+                ("bucket_ms,cumulative", "0-10|10-20|20-100", "1 4 10"),
+                ("range_ms,n,remark", "20-100|under 10|10-20", "6,slow 1,fast 3,")]:
+            rows = map(",".join, zip(labels.split("|"), counts.split()))
+            with self.subTest(labels):
+                self.check_delay(lines(heading, *rows), "empirical(f)", mean=41, p90=86.7)
+        # The first range need not begin at 0, and rising counts are not cumulative.
+        self.check_delay("latency_ms,count\n10-20,1\n40-50,2\n100+,3\n",
+                         "empirical(f, latency_ms)", mean=(15 + 90 + 300) / 6, max=100)
+        self.check_delay("latency_ms,count\n<10,10\n<20,5\n>20,5\n", "empirical(f)", mean=11.25)
+        self.check_delay("size,wait_ms\n0-10,1\n10-20,3\n", "empirical(f, wait_ms)", mean=2)
+        self.check_delay("wait,count\n1e-3s,1\n3e-3s,3\n", "empirical(f)", mean=2.5)
+        for rows, words in [("0-10,1\n5-20,2\n", "overlaps"), ("0-10,1\n30-20,2\n", "empty"),
+                            ("0-10,1\nOct-20,2\n20-30,1\n", "Oct-20")]:
+            self.write_delay("latency_ms,count\n" + rows, "empirical(f)")
+            self.refused("f:3:", words)
+
     def test_nothing_is_invented_above_the_highest_percentile(self):
         self.check_delay("p50,p90\n10ms,1s\n", "empirical(f)", p99=1000, max=1000)
         self.assertIn("no value is drawn above p90", self.said)
