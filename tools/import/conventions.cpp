@@ -10,6 +10,7 @@
 #include "sim/core/random.hpp"
 
 #include "tools/import/names.hpp"
+#include "tools/import/statements.hpp"
 
 namespace faultline::traces {
 namespace {
@@ -43,18 +44,9 @@ Verb verb_of(const std::string& command, bool of_cache) {
   const bool writes =
       mentions(command, {"insert", "update", "upsert",      "del",  "merge", "replace", "put",
                          "write",  "modify", "save",        "add",  "incr",  "decr",    "push",
-                         "pop",    "rem",    "transaction", "eval", "fcall", "expire"});
+                         "pop",    "rem",    "transaction", "eval", "fcall", "expire"}) ||
+      is_one_of(command, {"index", "reindex", "bulk", "batch", "create", "copy_from", "copyfrom"});
   return writes ? Verb::write : Verb::read;
-}
-
-/// The start of a statement in lower case, after the comments that precede it.
-std::string statement_start(std::string_view text) {
-  while (text.starts_with("--") || text.starts_with("/*")) {
-    const std::string_view closing = text[0] == '-' ? "\n" : "*/";
-    const std::size_t end = std::min(text.find(closing), text.size()) + closing.size();
-    text.remove_prefix(std::min(text.find_first_not_of(" \t\r\n", end), text.size()));
-  }
-  return in_lower_case(text.substr(0, 1000));
 }
 
 bool names_load_generator(std::string_view service) {
@@ -323,7 +315,7 @@ class SpanReader {
     if (type_.system.empty() && !waits) return false;
     type_.role = waits ? Role::pool_wait : Role::query;
     read_address();
-    const std::string statement = statement_start(text);
+    const std::string statement = in_lower_case(after_comments(text).substr(0, 1000));
     const auto words = words_in(statement, " \t\r\n;(");
     std::string command =
         in_lower_case(get({"db.operation.name", "db.operation", "redis.command"}));
@@ -338,6 +330,8 @@ class SpanReader {
     const bool is_cache = is_cache_system(type_.system);
     type_.verb = verb_of(command, is_cache);
     if (!is_cache) {
+      if (type_.verb != Verb::write && statement_writes(text.empty() ? command : text))
+        type_.verb = Verb::write;
       read_table(words);
     } else if (type_.verb == Verb::read && !mentions(command, {"get"})) {
       type_.table = meaning_.key = fingerprint(command);  // no lookup that a refill could follow

@@ -11,6 +11,7 @@
 #include "tools/import/late_calls.hpp"
 #include "tools/import/names.hpp"
 #include "tools/import/proxies.hpp"
+#include "tools/import/shared_period.hpp"
 
 namespace faultline::traces {
 namespace {
@@ -534,7 +535,7 @@ Index parent_of(const CompactSpan& span, const std::vector<CompactSpan>& trace) 
   return index(is_local ? parents.back() : parents.front());
 }
 
-void SpanCollector::add(const RawSpan& span, bool busy) {
+void SpanCollector::add(const RawSpan& span, Index file, bool busy) {
   SpanMeaning meaning = meaning_of(span);
   if (!epoch_) epoch_ = span.start;
   const auto [resource, is_new] =
@@ -547,7 +548,7 @@ void SpanCollector::add(const RawSpan& span, bool busy) {
   spans_.push_back(
       {span.trace, span.id, span.parent, span.link, &*types_.insert(std::move(meaning.type)).first,
        static_cast<double>(start - epoch_.value_or(0)) * 1e-9,
-       static_cast<double>(span.duration.value_or(0)) * 1e-9, meaning.instance, meaning.key,
+       static_cast<double>(span.duration.value_or(0)) * 1e-9, meaning.instance, meaning.key, file,
        static_cast<float>(meaning.weight), meaning.messages, span.start.has_value(),
        span.duration.has_value(), meaning.failed, meaning.answered, coarse, busy});
 }
@@ -632,6 +633,7 @@ Recording SpanCollector::finish() {
     return std::tie(a.busy, a.id, a.type->role, b.has_duration, a.start, a.duration) <
            std::tie(b.busy, b.id, b.type->role, a.has_duration, b.start, b.duration);
   });
+  keep_shared_period(spans_, recording_.notes);
   recording_.has_sidecars = resolve_proxies(spans_, types_, recording_.notes);
   LeftOut left_out;
   while (!spans_.empty()) TraceWalker(take_trace(), overview, recording_, left_out, types_).walk();

@@ -88,6 +88,7 @@ struct CompactSpan {
   const SpanType* type;
   double start, duration;
   std::uint32_t instance, key;
+  Index file;
   float weight;
   std::uint16_t messages;
   bool has_start, has_duration, failed, answered, coarse, busy;
@@ -102,7 +103,7 @@ Index parent_of(const CompactSpan& span, const std::vector<CompactSpan>& trace);
 /// Collects spans in any order. It owns their types, and so must outlive the recording.
 class SpanCollector {
  public:
-  void add(const RawSpan& span, bool busy);
+  void add(const RawSpan& span, Index file, bool busy);
   /// Releases the spans.
   Recording finish();
 

@@ -8,6 +8,7 @@
 #include <fmt/ranges.h>
 
 #include "sim/core/plain_text.hpp"
+#include "sim/scenario/presets/real_names.hpp"
 
 #include "tools/import/names.hpp"
 
@@ -23,16 +24,19 @@ constexpr std::int64_t max_members = 50;
 
 /// The preset of a system, and whether it only stands in for it.
 std::pair<std::string, bool> preset_of(const Component& component) {
-  const bool is_broker = component.kind == Component::Kind::broker;
-  using List = std::vector<std::string>;
-  const List presets = is_broker ? List{"rabbitmq", "kafka", "sqs"}
-                       : component.kind == Component::Kind::cache
-                           ? List{"redis"}
-                           : List{"postgres", "mongodb", "cassandra", "dynamodb", "etcd"};
-  for (const std::string& preset : presets) {
-    if (component.system.find(preset) != std::string::npos) return {preset, false};
+  using Kind = Component::Kind;
+  // The last word says most, as in "aws.dynamodb" and "aurora-mysql".
+  const auto words = words_in(component.system, "._- ");
+  for (auto word = words.rbegin(); word != words.rend(); ++word) {
+    const Preset* const preset = preset_of_service({{"preset", *word}});
+    if (preset == nullptr) continue;
+    const bool fits =
+        component.kind == Kind::broker
+            ? is_one_of(preset->model, {"log", "queue"})
+            : is_one_of(preset->model, {"leader_follower", "raft", "quorum", "search_index"});
+    if (fits) return {preset->name, false};
   }
-  return {presets.front(), true};
+  return {component.kind == Kind::broker ? "rabbitmq" : "postgres", true};
 }
 
 Json plain_number(double value) {
@@ -336,18 +340,20 @@ class ServiceWriter {
       note(fmt::format("{} has its traced times, but the limits and failover of the preset {}.",
                        name_, preset));
     }
+    const bool is_sql_server = is_one_of(preset, {"postgres", "mysql", "mariadb"});
     if (!is_one_of(preset, {"dynamodb", "sqs"})) {
-      add_nodes(is_one_of(preset, {"postgres", "redis", "rabbitmq"}) ? 1 : 3);
+      add_nodes(is_sql_server || is_one_of(preset, {"redis", "rabbitmq"}) ? 1 : 3);
       if (component.kind == Kind::database) add_cpu(false, 1);
     }
     if (component.kind == Kind::broker) add_topics(preset == "kafka");
-    if (preset == "postgres") add_max_connections();
+    if (is_sql_server) add_max_connections(preset == "postgres" ? 100 : 151);
     const auto has = [&](Verb verb) {
       return std::ranges::any_of(map_.targets, [&](const Target& each) {
         return each.component == index_ && each.verb == verb;
       });
     };
-    if (preset == "postgres" && has(Verb::write) && !has(Verb::begin)) {
+    if ((is_sql_server || is_one_of(preset, {"cockroachdb", "tidb"})) && has(Verb::write) &&
+        !has(Verb::begin)) {
       note(
           fmt::format("No trace shows a COMMIT at {}, so a connection is held for one query at a "
                       "time. If your code holds it longer, its pool fills sooner.",
@@ -355,14 +361,14 @@ class ServiceWriter {
     }
   }
 
-  void add_max_connections() {
+  void add_max_connections(std::int64_t usual) {
     std::int64_t pooled = 0;
     for (const auto& [caller, upstreams] : facts_.totals.upstreams) {
       const Json& settings = services_[map_.components[caller].name];
       if (!upstreams.contains(index_)) continue;
       pooled += settings.value("nodes", std::int64_t{1}) * settings.value("pool_size", usual_pool);
     }
-    guess("max_connections", std::clamp<std::int64_t>(pooled, 100, 1'000'000),
+    guess("max_connections", std::clamp<std::int64_t>(pooled, usual, 1'000'000),
           "how far replicas and pools can grow");
   }
 

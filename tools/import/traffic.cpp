@@ -106,7 +106,7 @@ void fit_arrivals(Inflow& inflow, const std::vector<double>& gaps, bool of_jobs,
   for (const auto& [endpoint, requests] : inflow.mix)
     traced += static_cast<double>(requests.size());
   const double coverage = mean_gap(gaps) * traced / traffic.seconds;
-  if (coverage < (of_jobs ? 1 : 2) && (of_jobs || coverage > 0.5)) return;
+  if (coverage < (of_jobs ? 1 : 2) && (of_jobs || coverage > 0.85)) return;
   inflow.requests /= coverage;
   if (of_jobs) return;
   traffic.notes.push_back(fmt::format(

@@ -45,7 +45,12 @@ std::string shell_word(const std::string& text) {
     return std::isalnum(c) != 0 ||
            std::string_view("/=._-:+").find(static_cast<char>(c)) != std::string_view::npos;
   });
-  return plain ? text : quoted_for_shell(text);
+  // zsh expands a leading "=".
+  return plain && !text.empty() && text[0] != '=' ? text : quoted_for_shell(text);
+}
+
+std::string shell_path(const std::string& path) {
+  return shell_word(path.starts_with('-') || path.starts_with('+') ? "./" + path : path);
 }
 
 std::vector<std::string> words_of_option(const std::string& option, const std::string& text) {
@@ -72,7 +77,7 @@ std::vector<std::string>& named_plugins() {
 
 std::string plugin_options() {
   std::string options;
-  for (const std::string& path : named_plugins()) options += " --plugin " + shell_word(path);
+  for (const std::string& path : named_plugins()) options += " --plugin " + shell_path(path);
   return options;
 }
 

@@ -19,6 +19,8 @@ CommandResult call_command(const std::vector<std::string>& words, int most_secon
 std::string quoted_for_shell(const std::string& text);
 /// Quoted only if it has to be.
 std::string shell_word(const std::string& text);
+/// A path as such a word, which cannot be taken for an option.
+std::string shell_path(const std::string& path);
 
 /// The words of an option that is passed on, quoted as in a shell. Throws BadInput.
 std::vector<std::string> words_of_option(const std::string& option, const std::string& text);

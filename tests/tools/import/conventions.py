@@ -6,8 +6,8 @@ usage: tests/tools/import/conventions.py FAULTLINE
 import json
 import unittest
 
-from importing import (CLIENT, CONSUMER, PRODUCER, SERVER, ImportCase, all_steps, otlp_lines, serve,
-                       span, sql)
+from importing import (CLIENT, CONSUMER, PRODUCER, SERVER, ImportCase, all_steps, call, otlp_lines,
+                       serve, span, sql)
 
 
 def web(*children, route="/a"):
@@ -179,6 +179,91 @@ class Messages(Case):
         for name, share in (("old", 0.75), ("new", 0.25)):
             self.assertEqual(self.services[name]["endpoints"]["process t"][0]["probability"], share)
         self.assertEqual(list(self.scenario["workloads"]), ["users"])
+
+
+class Stores(Case):
+    def query(self, system, text, operation=""):
+        tags = {"db.system.name": system, "db.query.text": text, "db.operation.name": operation}
+        return span(CLIENT, "query", 1, 5, tags)
+
+    def test_a_system_becomes_its_preset(self):
+        same = ("mysql mariadb cockroachdb elasticsearch tidb scylladb cassandra mongodb etcd consul "
+                "zookeeper riak").split()
+        for system, preset in [*zip(same, same), ("opensearch", "elasticsearch"),
+                               ("aws.dynamodb", "dynamodb"), ("postgresql", "postgres"),
+                               ("oracle.db", "postgres")]:
+            with self.subTest(system):
+                self.import_traces([web(self.query(system, "SELECT 1"), route="/r"),
+                                    web(self.query(system, "INSERT INTO t"), route="/w")] * 5)
+                self.assertEqual([each["preset"] for each in self.services.values()
+                                  if "preset" in each], [preset])
+                self.assertEqual("limits and failover of" in self.output, system == "oracle.db")
+                self.assertIn("The self-check passed", self.output)
+
+    def test_a_transaction_at_each_sql_store(self):
+        for system in "mysql", "mariadb", "cockroachdb", "tidb":
+            steps = [dict(self.query(system, text), start=1 + 6 * i)
+                     for i, text in enumerate(["BEGIN", "UPDATE t SET a = 1", " /**/ COMMIT"])]
+            self.import_traces([serve("web", "/a", 0, 20, *steps)] * 10)
+            self.assertEqual(len(self.steps("web", "transaction")["GET /a"]), 1)
+            self.assertIn("The self-check passed", self.output)
+
+    def test_statements_that_write(self):
+        writes = ["WITH n AS (SELECT 1) INSERT INTO t SELECT * FROM n",
+                  "with gone as (delete from t returning *) select count(*) from gone",
+                  f'WITH n AS (SELECT {"a, " * 500} b)\nUPDATE "t" SET a = 1',
+                  "WITH n AS (SELECT ')') MERGE INTO t USING n ON true", "COPY t (a) FROM STDIN",
+                  "\n  /* it's */ -- a SELECT\n INSERT INTO t VALUES (1)", "# c\nDELETE FROM t",
+                  "SET LOCAL a = 1; UPDATE t SET a = 1", "BEGIN BATCH INSERT INTO t; APPLY BATCH",
+                  "TRUNCATE t", "LOAD DATA INFILE 'f' INTO TABLE t", "CREATE TABLE t (a int)"]
+        reads = ["WITH n AS (SELECT 1) SELECT * FROM n", "COPY (SELECT a FROM t) TO STDOUT",
+                 "COPY t TO STDOUT", "SELECT a FROM t WHERE (a = 1) FOR UPDATE",
+                 "SELECT '; DELETE FROM t', (replace(a, 'x', 'y')), max(merge), last_update FROM t",
+                 "/* ; UPDATE t */ SELECT 1 -- ; DROP TABLE t"]
+        queries = [self.query("postgresql", text) for text in writes]
+        queries += [self.query("postgresql", writes[0], "SELECT"),
+                    self.query("elasticsearch", "", "index"), self.query("postgresql", "", "COPY")]
+        written = len(queries)
+        queries += [self.query("postgresql", text) for text in reads]
+        queries += [self.query("elasticsearch", '{"query": {"term": "delete"}}', "search")]
+        self.import_traces([web(each, route=f"/{chr(97 + i)}") for i, each in enumerate(queries)])
+        puts = self.steps("web", "put")
+        self.assertEqual([i for i in range(len(queries)) if puts[f"GET /{chr(97 + i)}"]],
+                         list(range(written)))
+
+
+class Files(Case):
+    def rate(self, *files):
+        names = [self.write(f"{i}.jsonl", "".join(lines)) for i, lines in enumerate(files)]
+        self.import_files(*names)
+        return {each["target"]: float(each["arrivals"]["poisson"].removesuffix("/s"))
+                for each in self.scenario["workloads"].values()}
+
+    def test_an_empty_reply_is_skipped(self):
+        traces = otlp_lines([web()] * 20)
+        self.assertEqual(self.rate('{"data":[],"total":0,"errors":null}', "[]", "", traces),
+                         {"web": 10})
+        self.assertIn("0.jsonl has no spans: left out", self.output)
+        self.assertIn("has no spans", self.faultline("import", "0.jsonl", "2.jsonl", status=2))
+
+    def test_files_of_different_periods(self):
+        """100 requests/s for 50 s, and one in 25 reaches pay. A download has 200 traces."""
+        lines = otlp_lines([web(call("pay", "/p", 1, 5), route="/buy"), *[web()] * 24] * 200,
+                           gap=10).splitlines(keepends=True)
+        # The shared period ends with pay's last trace. The second download ends before web's.
+        for of_pay, others in (lines[::25], 7 * 24), (lines[:4000:25], 8 * 24):
+            self.assertAlmostEqual(self.rate(lines[-200:], of_pay)["web"], 100, delta=1)
+            self.assertIn("different periods", self.output)
+            self.assertEqual(self.scenario["workloads"]["users"]["mix"],
+                             {"GET /a": others, "GET /buy": 8})
+        # Successive files, and those of two collectors, lose nothing.
+        for files in (lines[:110], lines[90:200]), (lines[:200:2], lines[1:200:2]):
+            self.assertEqual(self.rate(*files), {"web": 100})
+            self.assertIn("from 200 traces", self.output)
+        other = otlp_lines([serve("other", "/o", 0, 1)] * 70, gap=20)
+        rates = self.rate(lines[:200], other)
+        self.assertAlmostEqual(rates["other"], 50, delta=1)
+        self.assertAlmostEqual(rates["web"], 100, delta=1)
 
 
 if __name__ == "__main__":

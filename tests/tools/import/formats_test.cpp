@@ -137,8 +137,6 @@ TEST_CASE("what is no trace, or beyond a limit, is refused with its place") {
   const auto refused = [](const std::string& text, const char* message) {
     CHECK_THROWS_WITH_AS(ReadSpans{text}, Contains(message), BadInput);
   };
-  refused("", "f:1:1: has no spans");
-  refused(R"({"trace_id":"1","span_id":"2","message":"a log"})", "has no spans");
   refused(R"([null,[{"trace_id":"1","span_id":"2","parent_id":"","duration_ms":5}]])",
           "has spans, but in a layout");
   refused("time,name\n", "f:1:1: this is not a trace file");

@@ -11,6 +11,7 @@
 #include "sim/core/plain_text.hpp"
 #include "sim/core/to_size.hpp"
 #include "sim/core/trimmed.hpp"
+#include "sim/experiment/jobs/command.hpp"
 #include "sim/experiment/jobs/folders.hpp"
 #include "sim/experiment/jobs/jobs.hpp"
 #include "sim/experiment/jobs/outputs.hpp"
@@ -56,11 +57,13 @@ class ImportCommand {
     }
     traces::Imported imported = import_recording(std::move(recording), deployments, answers_);
     if (imported.scenario.is_null()) {
-      refuse(options_.files.front(),
-             span_count_ == 0
-                 ? "has no spans (give a file of traces: OTLP, Tempo, Jaeger or Zipkin v2, as JSON)"
-                 : "has no request: each span lacks its parent or its duration, or is of a health "
-                   "check or a browser (export whole traces, with their server spans)");
+      refuse(
+          options_.files.front(),
+          span_count_ == 0
+              ? "has no spans (give a file of traces: OTLP, Tempo, Jaeger or Zipkin v2, as JSON, "
+                "from a time with traffic)"
+              : "has no request: each span lacks its parent or its duration, or is of a health "
+                "check or a browser (export whole traces, with their server spans)");
     }
     notes_.insert(notes_.end(), imported.notes.begin(), imported.notes.end());
     notes_.insert(notes_.end(), deployments.notes.begin(), deployments.notes.end());
@@ -108,7 +111,7 @@ class ImportCommand {
 
   void read(const std::string& path, bool busy) {
     if (std::filesystem::is_directory(path)) {
-      refuse(path, fmt::format("is a folder (name its files, as in {}/*)", path));
+      refuse(path, fmt::format("is a folder (name its files, as in {}/*)", shell_path(path)));
     }
     std::ifstream in(path, std::ios::binary);
     if (!in) refuse(path, fmt::format("cannot be read: {} (check the path)", std::strerror(errno)));
@@ -117,7 +120,9 @@ class ImportCommand {
       return;
     }
     const traces::TraceFileSummary file = traces::read_trace_file(
-        in, path, [&](const traces::RawSpan& span) { spans_.add(span, busy); });
+        in, path, [&](const traces::RawSpan& span) { spans_.add(span, files_, busy); });
+    ++files_;
+    if (file.spans == 0) return notes_.push_back(path + " has no spans: left out.");
     if (!busy) span_count_ += file.spans;
     formats_.insert(file.format);
     const auto note = [&](bool applies, const std::string& text) {
@@ -210,6 +215,7 @@ class ImportCommand {
   Json answers_ = Json::object();
   traces::SpanCollector spans_;
   std::size_t span_count_ = 0;
+  traces::Index files_ = 0;
   std::set<std::string> formats_;
   std::vector<traces::DeploymentFile> deployment_files_;
   std::vector<std::string> notes_;

@@ -86,10 +86,9 @@ TraceFileSummary SpanFinder::finish(bool cut_off) {
     source_.fail(source_.last_place(),
                  "ends before a span and its service are complete. Export or copy the file again.");
   }
-  source_.fail({}, summary_.without_id > 0
-                       ? "no span has both a trace id and a span id. Export the traces with ids."
-                       : "has no spans. Export traces as JSON from the OpenTelemetry Collector, "
-                         "Tempo, Jaeger or Zipkin, for a time with traffic.");
+  if (summary_.without_id > 0)
+    source_.fail({}, "no span has both a trace id and a span id. Export the traces with ids.");
+  return summary_;
 }
 
 std::size_t SpanFinder::keep(JsonTape::Type type, std::string_view key, std::string_view text) {
