@@ -73,4 +73,8 @@ std::string csv_field(std::string_view text) {
   return '"' + field + '"';
 }
 
+std::string_view unescaped_cell(std::string_view cell) {
+  return cell.substr(cell.starts_with('\'') && looks_like_formula(cell) ? 1 : 0);
+}
+
 }  // namespace faultline

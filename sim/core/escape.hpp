@@ -17,5 +17,7 @@ std::string escape_controls(std::string_view text, std::string_view allowed = ""
 /// gets an apostrophe in front; negative numbers do not. Text that only looks escaped gets one
 /// too, so a reader removes the first character of whatever matches ^'[' ]*[-=+@\t\r\n].
 std::string csv_field(std::string_view text);
+/// The text of a cell that csv_field() wrote, without that apostrophe.
+std::string_view unescaped_cell(std::string_view cell);
 
 }  // namespace faultline

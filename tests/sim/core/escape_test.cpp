@@ -22,9 +22,11 @@ TEST_CASE("a CSV field is no formula, and a number stays a number") {
   for (const std::string text :
        {"=1+1", "+1", "-1+1", "-5ms", "-inf", "-", "@SUM(A1)", " =1", "'=1", "''-1"}) {
     CHECK(csv_field(text) == "'" + text);
+    CHECK(unescaped_cell(csv_field(text)) == text);
   }
   for (const std::string text : {"", "-1", "-0.5", "-1e-07", "a=1", "w@eu-1", "'a", " "}) {
     CHECK(csv_field(text) == text);
+    CHECK(unescaped_cell(text) == text);
   }
   CHECK(csv_field("\tx") == "\"'\tx\"");
   CHECK(csv_field("=f(1,2)") == "\"'=f(1,2)\"");

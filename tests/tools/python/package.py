@@ -39,6 +39,11 @@ class Package(ProgramCase):
         self.assertEqual(run.findings[0]["id"], "episode")
         self.assertIn('<img alt="availability.svg"', run._repr_html_())
 
+    def test_a_name_that_looks_like_a_formula(self):
+        Path("s.json").write_text('{"duration": "1s", "services": {"db": {"preset": "etcd"}}, '
+                                  '"workloads": {"=users": {"arrivals": {"poisson": "20/s"}}}}')
+        self.assertIn("=users", set(faultline.run("s.json", no_report=True).timeseries.name))
+
     def test_a_temporary_folder_lasts_as_long_as_any_result(self):
         run = faultline.compare("quorum", "raft", no_report=True, **LIGHT).runs["raft"]
         self.assertEqual(run.data["scenario"], "raft")

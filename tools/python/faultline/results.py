@@ -40,6 +40,13 @@ def pandas() -> Any:
         raise ImportError("tables need pandas (pip install pandas)") from None
 
 
+def read_csv(path: Path, names: str) -> "DataFrame":
+    """The column `names` loses the apostrophes that keep a spreadsheet from reading formulas."""
+    rows = pandas().read_csv(path, dtype={names: str})
+    rows[names] = rows[names].str.replace(r"^'(?=[' ]*[-=+@])", "", regex=True)
+    return rows
+
+
 @dataclass(frozen=True)
 class Chart:
     """A file that the program has drawn. A notebook shows it if it is an SVG or a PNG."""
@@ -176,7 +183,7 @@ class Run(Result):
     @cached_property
     def timeseries(self) -> "DataFrame":
         """time, scope, name, metric and value, for as long as clients sent requests."""
-        rows = pandas().read_csv(self._path("timeseries.csv"), dtype={"name": str})
+        rows = read_csv(self._path("timeseries.csv"), "name")
         return rows[rows.time < self.data["duration"]]
 
     @cached_property
@@ -266,8 +273,7 @@ class Sweep(Result):
     @cached_property
     def metrics(self) -> "DataFrame":
         """A row for each point, phase and metric, with its confidence interval."""
-        return self._with_typed_names(
-            pandas().read_csv(self._path("sweep.csv"), dtype={"subject": str}))
+        return self._with_typed_names(read_csv(self._path("sweep.csv"), "subject"))
 
     @cached_property
     def table(self) -> "DataFrame":

@@ -169,6 +169,7 @@ std::vector<std::string> shared_assumptions(const PlotPoints& points) {
   for (const PlotPoint& point : points.all)
     std::erase_if(
         shared, [&](const auto& each) { return std::ranges::count(point.assumptions, each) == 0; });
+  shared.insert(shared.begin(), points.caveats.begin(), points.caveats.end());
   return shared;
 }
 

@@ -8,6 +8,8 @@
 
 #include "models/catalog.hpp"
 #include "sim/core/sandbox.hpp"
+#include "sim/core/to_size.hpp"
+#include "sim/experiment/jobs/command.hpp"
 #include "sim/experiment/refuse.hpp"
 #include "sim/experiment/sweep/executors/runner.hpp"
 #include "sim/experiment/trials/resamples.hpp"
@@ -174,18 +176,39 @@ void add_stored_sweep(PlotPoints& points, const std::string& folder, const PlotO
                                fmt::join(names, ", ")));
   points.x_pointer = plan.settings().axes[along].pointer();
   const Database tables(SweepFolder(folder).tables_file(), Database::Access::read);
-  Statement done = tables.prepare("SELECT point, summary FROM points WHERE status = 'done'");
-  while (done.step()) {
-    const std::vector<Json> values = plan.values(done.whole(0));
-    PlotPoint point{folder, plan.scenario(done.whole(0)), values[along]};
+  const auto add = [&](std::uint64_t number, const Scenario& scenario, Json summary) {
+    const std::vector<Json> values = plan.values(number);
+    PlotPoint point{folder, scenario, values[along]};
     for (std::size_t i = 0; i < names.size(); ++i) {
       if (i != along)
         point.series += fmt::format("{}{} = {}", point.series.empty() ? "" : ", ", names[i],
                                     shown_value(values[i]));
     }
-    point.summary = stored_json(done.text(1), tables.path());
+    point.summary = std::move(summary);
     points.all.push_back(std::move(point));
+  };
+  constexpr std::uint64_t max_gaps = 1000;
+  const std::size_t before = points.all.size();
+  std::uint64_t done = 0;
+  std::uint64_t missing = 0;
+  Statement row = tables.prepare("SELECT status, summary FROM points WHERE point = ?");
+  for (std::uint64_t number = 1; number <= plan.points(); ++number, row.reset()) {
+    const std::string status = row.bind(1, number).step() ? row.text(0) : "";
+    if (status == "done") {
+      ++done;
+      add(number, plan.scenario(number), stored_json(row.text(1), tables.path()));
+    } else if (status != "left out" && plan.question().is_null() && ++missing <= max_gaps) {
+      // A point without a result leaves a gap. A search skips points on purpose.
+      add(number, plan.base(), {{"workloads", Json::object()}});
+    }
   }
+  if (done == 0) points.all.resize(before);
+  if (missing == 0) return;
+  points.caveats.push_back(
+      fmt::format("an unfinished sweep, with {} of {} points", done, done + missing));
+  console().warn(fmt::format("{} lacks {}. To finish it: faultline sweep --resume --out {}{}",
+                             folder, with_count(to_size(missing), "point"), shell_path(folder),
+                             plugin_options()));
 }
 
 bool needs_runs(const PlotOptions& options) {

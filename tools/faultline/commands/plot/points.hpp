@@ -27,6 +27,7 @@ struct PlotPoints {
   std::vector<PlotPoint> all;
   std::string x_pointer;  ///< or the name of a shorthand
   std::vector<std::string> inputs;
+  std::vector<std::string> caveats;  ///< The caption begins with them.
   bool adds_faults = false;
 };
 

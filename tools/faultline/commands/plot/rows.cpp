@@ -5,6 +5,7 @@
 #include <numeric>
 
 #include "sim/core/csv.hpp"
+#include "sim/core/escape.hpp"
 #include "sim/experiment/refuse.hpp"
 #include "sim/experiment/trials/trials.hpp"
 #include "sim/summary/look_up.hpp"
@@ -33,8 +34,10 @@ Json rows_over_time(const PlotPoint& point, const PlotMeasure& measure, const st
         const auto found = i < row.cells.size() ? finite_number(row.cells[i].text) : std::nullopt;
         return found ? Json(*found) : Json();
       };
-      if (row.cells.size() > 4 && row.cells[1].text == scope && row.cells[2].text == name &&
-          row.cells[3].text == measure.column && number(0) >= seconds(point.scenario.warmup) &&
+      if (row.cells.size() > 4 && row.cells[1].text == scope &&
+          unescaped_cell(row.cells[2].text) == name &&
+          unescaped_cell(row.cells[3].text) == measure.column &&
+          number(0) >= seconds(point.scenario.warmup) &&
           number(0) < seconds(point.scenario.duration))
         rows.push_back(
             {{"x", number(0)}, {"value", number(4)}, {"low", number(5)}, {"high", number(6)}});

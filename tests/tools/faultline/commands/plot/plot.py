@@ -195,6 +195,27 @@ class Agreement(ProgramCase):
         self.assertAlmostEqual(late["served_fraction"], 0.84, delta=0.03)
         self.assertNotIn("why", in_time)
 
+    def test_a_name_that_looks_like_a_formula(self):
+        for name in "=users", "+1", "-a;b":
+            write_server(None, workloads={name: {"arrivals": {"constant": "30/s"}}})
+            call(*"run one.json --no-report --out r".split())
+            for source in "one.json", "r":
+                rows = table(f"{source} --x time --y operations")
+                self.assertEqual({row["of"] for row in rows}, {"'" + name})
+            self.assertNotIn("'" + name, json.dumps(chart("r --y p99")))
+
+    def test_an_interrupted_sweep_has_gaps(self):
+        call(*"sweep quorum --duration 1s --vary R=1..3 --trials 1 --no-run --out s".split())
+        for task in "13":
+            call("sweep-task", "s", task)
+        call("sweep-collect", "s")
+        self.assertEqual([(row["x"], row["value"] != "") for row in table("s --x R --y p50")],
+                         [("1", True), ("2", False), ("3", True)])
+        caption = " ".join(chart("s --x R --y p50")["title"]["subtitle"]).replace("\u00a0", " ")
+        self.assertIn("an unfinished sweep, with 2 of 3 points", caption)
+        call(*"sweep --resume --no-report --out s".split())
+        self.assertNotIn("unfinished", json.dumps(chart("s --x R --y p50")))
+
     def test_a_sweep_varies_what_a_plot_varies(self):
         for axis in ("load=50,0.1k", "crash=0..2", "writes=10%,90%", "regions=1,3", "N=3,5"):
             name = axis.split("=")[0]
