@@ -31,6 +31,9 @@ function call(program, words, output = 'ignore') {
   return status ?? (signal === 'SIGINT' ? 130 : 3);
 }
 
+/** @type {(text: string) => string} It is quoted as shell_word() of the program does. */
+const shellWord = (text) => (/^[\w/.:+-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`);
+
 const asOptions = (/** @type {string[]} */ set) => set.flatMap((each) => ['--set', each]);
 
 /** @type {(request: Request) => string[]} The command without the lesson. */
@@ -51,7 +54,7 @@ async function printLesson(request) {
     // With --no-report, the files and the status are those of the scenario as it was named.
     const command = plainCommand({...request, set: edit(files[0]).length > 0 ? set : []});
     const status = call(program, command);
-    if (status === 1) console.log(`UNMET expectations: faultline run ${files[0]} lists them`);
+    if (status === 1) console.log(`UNMET expectations, listed by: faultline run ${shellWord(files[0])}`);
     return status;
   }
   if (!out) return 0;

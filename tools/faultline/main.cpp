@@ -69,6 +69,7 @@
 #include "tools/faultline/terminal/output.hpp"
 #include "tools/faultline/terminal/output_filter.hpp"
 #include "tools/faultline/what_if/faults.hpp"
+#include "tools/faultline/what_if/lists.hpp"
 #include "tools/faultline/what_if/names.hpp"
 #include "tools/faultline/what_if/question.hpp"
 
@@ -467,7 +468,9 @@ int parse_and_run(int argc, char** argv) {
     CLI::Option* const argument = scenario_argument(*command);
     if (argument == nullptr) continue;
     argument->transform([takes_results = command == plots](const std::string& word) {
-      return takes_results && plot::holds_results(word) ? word : locate_scenario(word);
+      return takes_results && plot::holds_results(word)
+                 ? word
+                 : locate_scenario(what_if::with_commas_in_name(word));
     });
   }
   options.jobs = explaining.jobs = partitioning.run.jobs = reproducing.jobs = plotting.run.jobs =

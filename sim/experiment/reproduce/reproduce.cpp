@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "sim/experiment/jobs/command.hpp"
 #include "sim/experiment/jobs/folders.hpp"
 #include "sim/experiment/jobs/run_into.hpp"
 #include "sim/experiment/refuse.hpp"
@@ -201,7 +202,7 @@ int reproduce_run_of_sweep(const std::string& path, std::uint64_t number, const 
     refuse(fmt::format("--run {}", number),
            fmt::format("is not a finished run of {} (faultline query {} \"SELECT * FROM "
                        "runs\" lists them)",
-                       path, path));
+                       path, shell_path(path)));
   }
   const SweepTask task = plan.task(number);
   found(plan, task, begun_by(tables));

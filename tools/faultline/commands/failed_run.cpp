@@ -102,7 +102,7 @@ int report_failed_run(const ModelFailure& failure, const RunOptions& options) {
   const bool replayed =
       replay_failure(scenario, failure.at, folder) && Manifest(folder).owns("spacetime.json");
   console().warn(fmt::format("to repeat it: faultline run {}{}",
-                             shell_word(folder + "/scenario.json"), plugin_options()));
+                             shell_path(folder + "/scenario.json"), plugin_options()));
   if (replayed && !options.no_report && draw_report({folder}, console())) {
     console().warn(fmt::format("diagram {}/spacetime.svg", folder));
     if (options.open) open_in_browser(folder + "/spacetime.svg");

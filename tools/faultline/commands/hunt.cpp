@@ -117,8 +117,8 @@ int run_hunt(const HuntCommandOptions& options, const std::string& unclaimed) {
       diagram = draw_failure(smallest, folder);
     }
     if (!diagram.empty()) say(fmt::format("diagram {}\n", diagram));
-    say(fmt::format("to see it: faultline run {}{} --out {}\n", shell_word(options.out),
-                    plugin_options(), shell_word(folder)));
+    say(fmt::format("to see it: faultline run {}{} --out {}\n", shell_path(options.out),
+                    plugin_options(), shell_path(folder)));
   }
   const bool unknown = result.undecided > 0;
   if (options.json) {

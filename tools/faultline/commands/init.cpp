@@ -82,7 +82,7 @@ void provide_schema(const std::string& path) {
     return;
   }
   if (has_text(path, schema)) return;
-  fmt::print("kept {0}, which is out of date (faultline schema > {0})\n", shell_word(path));
+  fmt::print("kept {0}, which is out of date (faultline schema > {0})\n", shell_path(path));
 }
 
 /// A file of tools/starters, for a model of this name.
@@ -117,10 +117,10 @@ void write_model_starter(const std::filesystem::path& path) {
     if (create_new_file(file, model_starter(starter, name))) fmt::print("wrote {}\n", file);
   }
   const std::string build = fmt::format(
-      "cmake -S {0} -B {1} && cmake --build {1}\nthen: ", folder.empty() ? "." : shell_word(folder),
-      shell_word(folder / "build"));
+      "cmake -S {0} -B {1} && cmake --build {1}\nthen: ", folder.empty() ? "." : shell_path(folder),
+      shell_path(folder / "build"));
   fmt::print("\nnext: {}faultline cap {} --plugin {}\n", is_cpp ? build : "", name,
-             shell_word(is_cpp ? folder / "build" / ("lib" + name + ".so") : path));
+             shell_path(is_cpp ? folder / "build" / ("lib" + name + ".so") : path));
 }
 
 }  // namespace
@@ -186,13 +186,12 @@ int init_command(const InitOptions& options) {
   fmt::print("wrote {}\n", path);
   provide_schema(std::filesystem::path(path).replace_filename(schema_file));
   if (is_example)
-    fmt::print(
-        "This is an example. For what run simulates by that name: faultline init {}:default{}\n",
-        options.name, plugin_options());
+    fmt::print("This is an example. For what run simulates by that name: faultline init {}{}\n",
+               shell_word(options.name + ":default"), plugin_options());
   if (scenario.contains("expect")) {
     fmt::print("\"expect\" lists the results of this setup: adapt or remove it as you edit.\n");
   }
-  fmt::print("\nnext: faultline run {}{} --open\n", shell_word(path), plugin_options());
+  fmt::print("\nnext: faultline run {}{} --open\n", shell_path(path), plugin_options());
   return exit_ok;
 }
 

@@ -27,6 +27,7 @@
 
 #include "tools/faultline/commands/plugins.hpp"
 #include "tools/faultline/terminal/console.hpp"
+#include "tools/faultline/what_if/lists.hpp"
 #include "tools/faultline/what_if/question.hpp"
 
 namespace faultline {
@@ -61,6 +62,9 @@ std::vector<std::string> with_bare_settings(const CLI::App& app,
     const std::size_t mark = word.find_first_of("=:,+");
     const bool is_value = taker != nullptr && taker->get_items_expected_max() > 0;
     follows_argument = !all.empty() && !is_value && !word.starts_with('-');
+    const CLI::Option* const owner =
+        word.starts_with("--") ? commands[0]->get_option_no_throw(word.substr(0, mark)) : taker;
+    const bool is_list = owner != nullptr && owner->get_delimiter() == ',';
     if (word.starts_with('-')) {
       taker = commands[0]->get_option_no_throw(word);
     } else if (is_value) {
@@ -73,7 +77,7 @@ std::vector<std::string> with_bare_settings(const CLI::App& app,
       all[1] += " " + word;
       continue;
     }
-    all.push_back(word);
+    all.push_back(is_list ? what_if::with_commas(word) : word);
   }
   return all;
 }

@@ -6,6 +6,7 @@
 
 #include "tools/faultline/chains/wiring.hpp"
 #include "tools/faultline/what_if/line.hpp"
+#include "tools/faultline/what_if/lists.hpp"
 #include "tools/faultline/what_if/names.hpp"
 
 namespace faultline::what_if {
@@ -13,7 +14,7 @@ namespace faultline::what_if {
 NamedAxis::NamedAxis(const std::string& text) : name(text.substr(0, text.find('='))) {
   if (name.empty() || name == text)
     throw BadValue("needs a name and values (for example R=1..3 or load=1000/s,5000/s)");
-  values = axis_values(text.substr(name.size() + 1));
+  values = axis_values(with_commas(text.substr(name.size() + 1)));
   const Axis checked(name, values);
 }
 

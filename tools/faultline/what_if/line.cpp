@@ -13,6 +13,7 @@
 #include "sim/experiment/stores/named_stores.hpp"
 
 #include "tools/faultline/commands/starters.hpp"
+#include "tools/faultline/what_if/lists.hpp"
 #include "tools/faultline/what_if/names.hpp"
 
 namespace faultline::what_if {
@@ -85,6 +86,7 @@ void add_edit(Line& line, const std::string& text, bool is_in_name, const Link* 
     if (const Edit* other = line.find(one.name); other != nullptr && one.layer != Layer::incident)
       refuse(one.option, fmt::format("contradicts {} (remove one)", other->option));
   }
+  if (one.takes_list() && line.source != Line::Source::file) one.value = with_commas(one.value);
   line.edits.push_back(one);
 }
 

@@ -81,6 +81,11 @@ struct Edit {
   bool is_in_name = false;
   std::string typed{};  ///< It is the name that a comparison shows.
   std::string scope{};  ///< It is the pointer of the part that it follows.
+
+  bool takes_list() const {
+    return layer == Layer::incident ? name != "change"
+                                    : layer == Layer::cluster && name == "regions";
+  }
 };
 
 struct Line {

@@ -12,6 +12,7 @@
 #include "sim/core/plain_text.hpp"
 #include "sim/core/same_word.hpp"
 #include "sim/core/standard_names.hpp"
+#include "sim/experiment/jobs/command.hpp"
 #include "sim/experiment/refuse.hpp"
 #include "sim/model/flushable.hpp"
 #include "sim/run/wording.hpp"
@@ -362,8 +363,10 @@ std::string main_service(const Json& scenario, const std::string& example) {
   if (stores.size() == 1 && example.starts_with("{}/")) return stores.front();
   if (all.size() == 1) return all.front();
   if (all.empty()) throw BadValue("the scenario has no services (add one)");
-  throw BadValue(fmt::format("could mean any of {} (name one, as in {})", fmt::join(all, ", "),
-                             std::string(example).replace(example.find("{}"), 2, all.front())));
+  const std::size_t start = example.rfind(' ') + 1;
+  const std::string word = std::string(example).replace(example.find("{}"), 2, all.front());
+  throw BadValue(fmt::format("could mean any of {} (name one, as in {}{})", fmt::join(all, ", "),
+                             word.substr(0, start), shell_word(word.substr(start))));
 }
 
 void dedicate_hosts(Document& store, bool will_have_shards) {

@@ -19,6 +19,7 @@
 
 #include "tools/faultline/chains/wiring.hpp"
 #include "tools/faultline/what_if/faults.hpp"
+#include "tools/faultline/what_if/lists.hpp"
 #include "tools/faultline/what_if/names.hpp"
 #include "tools/faultline/what_if/patterns.hpp"
 #include "tools/faultline/what_if/setup.hpp"
@@ -67,6 +68,10 @@ Question::Question(const std::string& word, const std::vector<std::string>& over
     : line_(parse_line(word, overrides, compared)),
       document_(content ? *content : open(line_, compared)),
       is_resumed_(content.has_value()) {
+  // Only a file shows which of its names have spaces.
+  for (Edit& each : line_.edits) {
+    if (each.takes_list()) each.value = with_commas(each.value, document_.root());
+  }
   if (const Edit* regions = line_.find("regions"); regions != nullptr && is_generated()) {
     options_["/topology"] = regions->option;
     if (is(Line::Source::store) && regions_named(regions->value).size() > 1)

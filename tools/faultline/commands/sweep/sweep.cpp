@@ -54,8 +54,11 @@ int run_sweep(const SweepPlan& plan, const SweepCommandOptions& options,
   Sweep sweep(plan, options, left_out);
   if (options.resume) fmt::print("{} of {} runs were done already\n", sweep.done(), sweep.runs());
   if (options.no_run) {
-    fmt::print("{} runs: faultline sweep-task {} 1..{}{}, then sweep-collect\n", sweep.runs(),
-               options.out, plan.tasks(), plugin_options());
+    fmt::print(
+        "{0} runs, whose tasks may run in any order:\n"
+        "  for task in $(seq {1}); do faultline sweep-task {2} $task{3}; done\n"
+        "  faultline sweep-collect {2}{3}\n",
+        sweep.runs(), plan.tasks(), shell_path(options.out), plugin_options());
     return exit_ok;
   }
   const int status = sweep.run(executor, console());
