@@ -32,7 +32,8 @@ function call(program, words, output = 'ignore') {
 }
 
 /** @type {(text: string) => string} It is quoted as shell_word() of the program does. */
-const shellWord = (text) => (/^[\w/.:+-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`);
+const shellWord = (text) =>
+  /^[\w/.:+-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
 
 const asOptions = (/** @type {string[]} */ set) => set.flatMap((each) => ['--set', each]);
 
@@ -54,7 +55,8 @@ async function printLesson(request) {
     // With --no-report, the files and the status are those of the scenario as it was named.
     const command = plainCommand({...request, set: edit(files[0]).length > 0 ? set : []});
     const status = call(program, command);
-    if (status === 1) console.log(`UNMET expectations, listed by: faultline run ${shellWord(files[0])}`);
+    if (status === 1)
+      console.log(`UNMET expectations, listed by: faultline run ${shellWord(files[0])}`);
     return status;
   }
   if (!out) return 0;

@@ -95,11 +95,11 @@ void keep_shared_period(std::deque<CompactSpan>& spans, std::vector<std::string>
     for (const auto& [trace, start] : entry.starts) {
       if (!period->contains(start)) outside.emplace(trace, key.second);
     }
-    notes.push_back(fmt::format(
-        "The files cover different periods. Only {} have all their requests to {}, so {} from "
-        "other times were left out.",
-        wording::duration(period->length()), key.first,
-        with_count(outside.size() - before, "trace")));
+    notes.push_back(
+        fmt::format("The files cover different periods, so the requests to {} come from a period "
+                    "of {}, without {} from other times.",
+                    key.first, wording::duration(period->length()),
+                    with_count(outside.size() - before, "trace")));
   }
   if (outside.empty()) return;
   std::set<std::string> lost = services_in(spans);

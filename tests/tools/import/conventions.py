@@ -187,8 +187,8 @@ class Stores(Case):
         return span(CLIENT, "query", 1, 5, tags)
 
     def test_a_system_becomes_its_preset(self):
-        same = ("mysql mariadb cockroachdb elasticsearch tidb scylladb cassandra mongodb etcd consul "
-                "zookeeper riak").split()
+        same = ("mysql mariadb cockroachdb elasticsearch tidb scylladb cassandra mongodb etcd "
+                "consul zookeeper riak").split()
         for system, preset in [*zip(same, same), ("opensearch", "elasticsearch"),
                                ("aws.dynamodb", "dynamodb"), ("postgresql", "postgres"),
                                ("oracle.db", "postgres")]:
