@@ -284,7 +284,7 @@ class Input(ImportCase):
         orphan = otlp_lines([{**select(0), "parent": "f" * 16}])
         for text in ("", "[" * 1000, '{"services": {}}', orphan):
             self.assertRegex(self.faultline("import", self.write("t.json", text), status=2),
-                             r"^t\.json:(1:\d+:| has no request)")
+                             r"^t\.json:(1:\d+:| has no (request|spans))")
             self.assertFalse(list(self.folder.glob("imported*")))
 
     def test_any_tree_of_spans_gives_a_scenario_that_runs(self):
