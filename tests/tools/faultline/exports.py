@@ -379,7 +379,7 @@ class Latency(Exports):
 
     def test_percentiles_with_remarks(self):
         for text in ["percentile,latency_ms,remark\n50,10,usual\n90,16.7,\n99.9,34.4,2 tries\n",
-                     "Statistic;Value (ms);note\np50;10;\np90;16,7;the SLO\np99.9;34,4;near the max\n",
+                     "Statistic;Value (ms);note\np50;10;\np90;16,7;SLO\np99.9;34,4;near the max\n",
                      "p50,10ms,\np90,16.7ms,the SLO\np99.9,34.4ms,slow\n",
                      "remark,quantile,count,time\nok,0.5,500,10ms\nok,0.9,900,16.7ms\n"
                      "slow,0.999,999,34.4ms\n"]:
