@@ -29,6 +29,8 @@ ask for them. A folder named reference gets the pages of the reference.
   --expectations  only checks the expectations of the lessons' scenarios and buttons, and that
                   the cases of each table differ only as its comment says
   --sample        only checks the expectations of one scenario of each lesson
+  --seeds A,B     only checks the expectations of scenarios and buttons, with each of these seeds
+                  in place of the scenarios' own; with --sample, those of the sample
   --record FILE   with --check, writes a digest of each scenario's result for other builds to match
   --slow          includes the runs that are marked --slow
   --program PATH  the faultline program (default: build/tools/faultline/faultline)
@@ -37,6 +39,8 @@ ask for them. A folder named reference gets the pages of the reference.
 /**
  * @typedef {import('./page.mjs').Page} Page
  * @typedef {import('./simulate.mjs').Outcomes} Outcomes
+ * @typedef {import('./sections.mjs').Section} Section
+ * @typedef {{run: string[], withFolder: boolean}} Request
  * @typedef {{files: Map<string, string>, stale: string[], failures: string[], unmet: string[],
  *     digests: object[]}} Update  The files to write, what was out of date in them, the pictures
  *     that could not be drawn, the lessons' unmet expectations, and the digests for --record.
@@ -147,25 +151,59 @@ function unmetExpectations(scenario, outcomes) {
   return expectations.filter(({met}) => !met).map(({text}) => `${scenario}: unmet: ${text}`);
 }
 
-/** @type {(lessons: Page[], program: string, jobs: number) => Promise<number>} The exit status. */
-async function checkSample(lessons, program, jobs) {
-  const scenarios = lessons.flatMap((lesson) => {
-    const files = quickScenarios(lesson);
-    return files.find((file) => readFileSync(file, 'utf8').includes('"expect"')) ?? files[0] ?? [];
-  });
-  const requests = scenarios.map((scenario) => ({run: [scenario], withFolder: false}));
-  const outcomes = await simulateAll(program, requests, jobs);
-  const unmet = scenarios.flatMap((scenario) => unmetExpectations(scenario, outcomes));
-  for (const line of unmet) console.log(line);
-  console.log(`lessons: ${scenarios.length} scenarios, ${unmet.length} unmet expectations`);
-  return unmet.length > 0 ? 1 : 0;
+/** @type {(lesson: Page) => string[]} One of its scenarios, with expectations if possible. */
+function sampledScenario(lesson) {
+  const files = quickScenarios(lesson);
+  const expecting = files.filter((file) => readFileSync(file, 'utf8').includes('"expect"'));
+  return [...expecting, ...files].slice(0, 1);
+}
+
+/** @type {(scenarios: string[], sections: Section[]) => Request[]} The runs that claims need. */
+const requestsOfClaims = (scenarios, sections) => [
+  ...scenarios.map((scenario) => ({run: [scenario], withFolder: false})),
+  ...sections
+    .flatMap(({changes}) => changes)
+    .flatMap((button) =>
+      button.expected.map(({template}) => ({run: runOf(button), withFolder: needsSeries(template)})),
+    ),
+];
+
+/** @type {(scenarios: string[], sections: Section[], outcomes: Outcomes) => string[]} */
+const unmetClaims = (scenarios, sections, outcomes) => [
+  ...scenarios.flatMap((scenario) => unmetExpectations(scenario, outcomes)),
+  ...sections.flatMap((section) => unmetByButtons(section, outcomes)),
+];
+
+/**
+ * Prints the unmet expectations of scenarios and buttons.
+ * @param {Page[]} lessons
+ * @param {{sample?: boolean, seeds?: string}} options  without seeds, each scenario has its own
+ * @param {string} program
+ * @param {number} jobs
+ * @returns {Promise<number>} the exit status
+ */
+async function checkClaims(lessons, {sample, seeds}, program, jobs) {
+  const scenarios = lessons.flatMap(sample ? sampledScenario : quickScenarios);
+  const sections = sample ? [] : lessons.flatMap(({file}) => readSections('', file));
+  let count = 0;
+  for (const words of seeds?.split(',').map((seed) => ['--seed', seed]) ?? [[]]) {
+    const requests = requestsOfClaims(scenarios, sections).map((request) => ({
+      ...request,
+      run: [...request.run, ...words],
+    }));
+    const outcomes = await simulateAll(program, requests, jobs);
+    const unmet = unmetClaims(scenarios, sections, (run) => outcomes([...run, ...words]));
+    for (const line of unmet) console.log(seeds ? `${line} (${words.join(' ')})` : line);
+    count += unmet.length;
+  }
+  console.log(`lessons: ${scenarios.length} scenarios, ${count} unmet expectations`);
+  return count > 0 ? 1 : 0;
 }
 
 /** @type {(pages: Page[], checked: Page[], program: string, jobs: number) => Promise<Update>} */
 async function regenerate(pages, checked, program, jobs) {
   const scenarios = checked.flatMap(quickScenarios);
   const sections = checked.flatMap(({file}) => readSections('', file));
-  const buttons = sections.flatMap(({changes}) => changes);
   const pictures = pages.flatMap((page) => page.pictures);
   for (const picture of pictures) {
     const first = pictures.find(({file}) => file === picture.file) ?? picture;
@@ -177,18 +215,11 @@ async function regenerate(pages, checked, program, jobs) {
   const requests = [
     ...cells.map(({run, template}) => ({run, withFolder: needsSeries(template)})),
     ...pictures.flatMap(({runs}) => runs.map((run) => ({run, withFolder: true}))),
-    ...scenarios.map((scenario) => ({run: [scenario], withFolder: false})),
-    ...buttons.flatMap((button) =>
-      button.expected.map(({template}) => ({
-        run: runOf(button),
-        withFolder: needsSeries(template),
-      })),
-    ),
+    ...requestsOfClaims(scenarios, sections),
   ];
   const outcomes = await simulateAll(program, requests, jobs);
   const unmet = [
-    ...scenarios.flatMap((scenario) => unmetExpectations(scenario, outcomes)),
-    ...sections.flatMap((section) => unmetByButtons(section, outcomes)),
+    ...unmetClaims(scenarios, sections, outcomes),
     ...checked.flatMap(({tables}) => tables).flatMap(undeclaredDifferences),
   ];
   const digests = scenarios.map((scenario) => {
@@ -228,6 +259,7 @@ async function main() {
       check: {type: 'boolean'},
       expectations: {type: 'boolean'},
       sample: {type: 'boolean'},
+      seeds: {type: 'string'},
       record: {type: 'string'},
       slow: {type: 'boolean'},
       program: {type: 'string'},
@@ -243,6 +275,9 @@ async function main() {
   if (!existsSync(program)) throw new InputError(`no ${program}; build it or use --program`);
   const jobs = Number(values.jobs ?? os.availableParallelism?.() ?? os.cpus().length);
   if (!Number.isInteger(jobs) || jobs < 1) throw new InputError('--jobs must be 1 or more');
+  if (!/^\d+(,\d+)*$/.test(values.seeds ?? '1')) {
+    throw new InputError('--seeds takes whole numbers with commas, such as 3,4');
+  }
   if (values.record && !values.check) throw new InputError('--record needs --check');
 
   const named = positionals.length > 0 ? positionals : everything();
@@ -258,7 +293,7 @@ async function main() {
   );
   const unprinted = lessons.flatMap(unprintedTables); // also checks lab comments
   const checked = values.check || values.expectations ? lessons : [];
-  if (values.sample) return checkSample(lessons, program, jobs);
+  if (values.sample || values.seeds) return checkClaims(lessons, values, program, jobs);
   if (values.expectations) {
     const {unmet} = await regenerate([], checked, program, jobs);
     for (const line of unmet) console.log(line);
