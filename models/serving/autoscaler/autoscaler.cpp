@@ -206,7 +206,7 @@ std::size_t Autoscaler::propose(double full, LoadOf load_of) const {
       load.total += load_of(*rates);
       ++load.measured;
     } else {
-      ++(meter.is_new() ? load.starting : load.silent);
+      ++(meter.is_starting() ? load.starting : load.silent);
     }
   }
   if (parameters_.scales == Scales::cores && load.measured > 0) {  // those of the mean node

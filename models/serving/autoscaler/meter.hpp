@@ -48,8 +48,10 @@ class Meter {
                  static_cast<double>(last.load.requests - first.load.requests) / span,
                  utilisation(first, last)};
   }
-  /// Whether it never had any: it is starting.
+  /// Whether it never had any.
   bool is_new() const { return !measured_; }
+  /// Whether it has yet to answer. A node that has answered takes load, even before it has rates.
+  bool is_starting() const { return is_new() && readings_.empty(); }
 
  private:
   struct Reading {

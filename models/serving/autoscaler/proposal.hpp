@@ -4,7 +4,7 @@
 //   Within `tolerance` of the target nothing changes: the load of nodes is never exactly anything.
 //   Who is starting has no load yet. If the service is to grow, it counts as idle: it was ordered
 //   to take a part of this load, and may be enough. If the service is to shrink, it does not count.
-//   Who should answer and does not is taken for what changes least: idle if the service is to grow,
+//   A running node without metrics is taken for what changes least: idle if the service is to grow,
 //   busy if it is to shrink. If that turns the decision round, nothing changes.
 //
 // (kubernetes.io, "Horizontal Pod Autoscaling: Algorithm details"; the same for cores instead of

@@ -106,6 +106,12 @@ TEST_CASE("a node is there when it has started, and is not ordered twice") {
   CHECK(served_by_new_ones("10s") == close_to((20 - 12) * 40 * 7 / 8.0, 0.05));
 }
 
+TEST_CASE("new nodes that take load before they are measured are not removed again") {
+  // At the look after the order, only the two old nodes have rates, and these are low by then.
+  const Scaled run({.scaler = R"("target_requests": "5.2/s", "first": 2, "cooldown_down": "0s")"});
+  CHECK(run.sizes() == "8");
+}
+
 TEST_CASE("nobody is hurt when a service shrinks") {
   const Scaled run({.scaler = R"("target_requests": "5.2/s", "first": 10, "cooldown_down": "0s",
                                  "drain": "500ms")"});
