@@ -274,4 +274,19 @@ warns '2 buttons for 1'
 fails 2 README.md 's/ is 39/ 39/'
 warns 'write {METRIC} is TEXT'
 
+expect 0 --seeds 3,4 --program counted claims
+expect 2 --seeds 3,x --program counted claims
+warns '--seeds takes whole numbers'
+# An exact count of Poisson arrivals holds only for the seed that gave it.
+count=$("$program" run lesson/small.json --json | node -p \
+  'JSON.parse(fs.readFileSync(0)).workloads.clients.phases.all.operations')
+claim="{\"metric\": \"operations\", \"above\": $((count - 1)), \"below\": $((count + 1)),"
+mkdir lucky
+touch lucky/README.md
+sed "s/\"expect\".*/\"expect\": [$claim \"of\": \"clients\"}]/" lesson/small.json > lucky/small.json
+expect 0 --expectations --program counted lucky
+expect 1 --sample --seeds 1,3 --program counted lucky
+says '(--seed 3)'
+says '1 scenarios, 1 unmet'
+
 exit $((problems > 0))

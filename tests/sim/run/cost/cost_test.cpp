@@ -83,8 +83,9 @@ TEST_CASE("a service with an instance type gets hosts of its own, spread over th
   }
   CHECK(hosts ==
         "app/0 us-east-1/a, app/1 us-east-1/b, db/0 us-east-1/a, db/1 us-east-1/b, "
-        "db/2 us-east-1/c, clients@us-east-1 us-east-1/a, ");
-  CHECK(scenario.client_hosts == std::vector{HostId{5}});
+        "db/2 us-east-1/c, clients@us-east-1 us-east-1/a, "
+        "clients@us-east-1/b us-east-1/b, clients@us-east-1/c us-east-1/c, ");
+  CHECK(scenario.client_hosts == std::vector{HostId{5}, HostId{6}, HostId{7}});
   CHECK(scenario.topology.hosts[0].settings.cores == 2);
   CHECK(scenario.topology.hosts[0].settings.uplink == close_to(0.78e9 / 8));
   const Document stored = Document::parse(scenario.as_run.dump(), "scenario.json");
