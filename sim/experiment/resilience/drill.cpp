@@ -265,7 +265,37 @@ summary::Named<DrillResult::Consumer> consumers_in(const summary::Summary& resul
   return consumers;
 }
 
+/// Each loss stands for all requests that the full load would have sent in its place.
+void count_losses(DrillResult& seen, const Run& run, const Schedule& schedule) {
+  const auto weight = [&](Time sent) {
+    return 1 / load_share(schedule, total_rate(schedule), seconds(sent - Time{}));
+  };
+  double rolled_back = 0;
+  double discarded = 0;
+  double max_records = 0;  // A broker and each of its consumers count the same ones.
+  for (std::size_t service = 0; service < run.services().size(); ++service) {
+    for (const LostWrite& each : run.recorder().losses(service).writes) {
+      (each.how == Loss::discarded ? discarded : rolled_back) +=
+          weight(each.write == nobody ? each.at : run.history().operations[each.write].intended);
+    }
+    double records = 0;
+    for (const MonitorReport::Event& each : run.recorder().reports()[service].events) {
+      if (each.kind->figure == "lost_records") records += weight(each.at);
+    }
+    max_records = std::max(max_records, records);
+  }
+  seen.rolled_back_writes = std::round(rolled_back);
+  seen.discarded_writes = std::round(discarded);
+  seen.lost_writes = seen.rolled_back_writes + seen.discarded_writes + std::round(max_records);
+}
+
 }  // namespace
+
+void allow_for_lag(Schedule& schedule, double lag) {
+  schedule.lead = std::max(schedule.lead, 1.25 * lag);
+  const double affordable = max_full_requests / 2 / total_rate(schedule);
+  schedule.full_lead = std::max(schedule.full_lead, std::min(lag, affordable));
+}
 
 Schedule schedule_for(const Scenario& scenario, const ResilienceSettings& settings,
                       const Baseline& baseline, bool full_load) {
@@ -362,9 +392,9 @@ DrillResult observe_drill(const Scenario& base, const Schedule& schedule, const 
        errors_in(counter, sent_between(scenario, schedule.repair(), schedule.end()), 0))
     seen.after_repair = seen.after_repair + (to - from) * share;
   seen.unrecovered = failed_share(sent(schedule.end() - third / 2, schedule.end()));
-  seen.lost_writes = result.losses_found();
-  seen.rolled_back_writes = result.total("rolled_back_writes").value_or(0);
-  seen.discarded_writes = result.total("discarded_writes").value_or(0);
+  count_losses(seen, run, schedule);
+  for (const summary::Service& each : result.services)
+    seen.max_lag = std::fmax(seen.max_lag, each.all().numbers("replication_lag_max"));
   seen.violated = violated_checks(result);
   seen.cause = cause_of_errors(result, since_failure, in_flight, schedule.end());
   seen.lasting_cause = cause_of_errors(result, in_window, steady, schedule.window_end());

@@ -59,18 +59,23 @@ struct DrillResult : Baseline {
   Measured settled;           ///< the share that failed in the last third of the hold
   Measured after_repair;      ///< the seconds of full outage that the errors then amount to
   Measured unrecovered;       ///< the share that failed at the end
-  Measured lost_writes, rolled_back_writes, discarded_writes;
-  ErrorCause lasting_cause;  ///< of the errors in the window
+  Measured lost_writes, rolled_back_writes, discarded_writes;  ///< at full load
+  Measured max_lag;                                            ///< of any replica
+  ErrorCause lasting_cause;                                    ///< of the errors in the window
   summary::Named<Consumer> consumers;
   summary::Harms harms;
   NodeRoles roles;  ///< at the end
   FAULTLINE_FIELDS(requests, failed, violated, cause, missed_deadline, backlog_grows, hold, onset,
                    settled, after_repair, unrecovered, lost_writes, rolled_back_writes,
-                   discarded_writes, lasting_cause, consumers, harms, roles)
+                   discarded_writes, max_lag, lasting_cause, consumers, harms, roles)
 };
 
 Schedule schedule_for(const Scenario& scenario, const ResilienceSettings& settings,
                       const Baseline& baseline, bool full_load);
+
+/// Moves the failure to when the replicas have fallen `lag` seconds behind, as they are in the
+/// steady state. The writes that it can lose are sent at full load, as far as that is affordable.
+void allow_for_lag(Schedule& schedule, double lag);
 
 // Each of these simulates, and so needs a process of its own.
 Baseline observe_baseline(const Scenario& scenario);

@@ -115,6 +115,7 @@ class Survey {
       schedule_.window *= longer_window;
       control_ = run({Drill{{}, schedule_}}, label).front();
     }
+    allow_for_lag(schedule_, control_.max_lag.value_or(0));
   }
 
   void add_drills(const std::vector<Failures>& all, const std::string& label) {
