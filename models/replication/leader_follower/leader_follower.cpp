@@ -539,7 +539,9 @@ Gauges LeaderFollower::gauges() const {
   Gauges gauges;
   gauges.leads = leading();
   if (const LeaderFollower* ahead =
-          leading() || !group_.own().has_data ? nullptr : actual_leader(leadership_.leader())) {
+          leading() || !group_.own().has_data
+              ? nullptr
+              : lag_reference(leadership_.leader(), replay_.progress().last())) {
     const Index matching = log().common_with(ahead->log().epochs(), ahead->log().last());
     gauges.replication_lag =
         replay_.progress().lag_behind(ahead->replay_.progress(), matching, context_.elapsed());

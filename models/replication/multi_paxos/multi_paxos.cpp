@@ -127,7 +127,7 @@ Task<Response> MultiPaxos::propose(Request request) {
 Gauges MultiPaxos::gauges() const {
   Gauges gauges;
   gauges.leads = leading();
-  const MultiPaxos* ahead = leading() ? nullptr : actual_leader(leader_);
+  const MultiPaxos* ahead = leading() ? nullptr : lag_reference(leader_, progress_.last());
   if (ahead == nullptr) return gauges;
   const Slot matching = promised() == ahead->promised() ? progress_.last() : executed_;
   gauges.replication_lag = progress_.lag_behind(ahead->progress_, matching, context_.elapsed());

@@ -180,6 +180,7 @@ class MultiPaxos : public LedNode<MultiPaxos>, public GroupMember, public Invari
   Ballot promised() const { return disk().promised.get(); }
   const Ledger& ledger() const { return disk().ledger; }
   Slot executed() const { return executed_; }
+  Slot committed() const { return executed_; }
   /// Whether this node knows, as a learner or as the leader, that what it voted for is chosen.
   bool knows_chosen(Slot slot) const;
 

@@ -219,7 +219,7 @@ Task<bool> Raft::executed(Index index) {
 Gauges Raft::gauges() const {
   Gauges gauges;
   gauges.leads = leading();
-  const Raft* ahead = leading() ? nullptr : actual_leader(leader());
+  const Raft* ahead = leading() ? nullptr : lag_reference(leader(), progress_.last());
   if (ahead == nullptr || !ahead->membership_.replicas().has(my_number())) return gauges;
   Index matching = std::min(log().last(), ahead->log().last());
   // A restart forgets the commit index. Entries that the leader has compacted then count as equal.

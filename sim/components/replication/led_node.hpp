@@ -93,6 +93,21 @@ class LedNode : public ModelNode<Self> {
     return nullptr;
   }
 
+  /// The node against which this one's lag is measured. While there is no leader, that is the
+  /// running peer that has committed most, if it has committed more than the log position `held`.
+  const Self* lag_reference(const std::optional<EndpointId>& believed, std::uint64_t held) const {
+    const Self* ahead = actual_leader(believed);
+    if (ahead != nullptr) return ahead;
+    for (const EndpointId id : this->nodes()) {
+      const auto* peer =
+          static_cast<const Self*>(this->context_.endpoint().world().endpoint(id).node());
+      if (peer == nullptr || peer == this || peer->committed() <= held) continue;
+      ahead = peer;
+      held = peer->committed();
+    }
+    return ahead;
+  }
+
   /// A definite no, unless an earlier copy of the same write was accepted here.
   Response refuse(const Request& request, Error error) const {
     if (!request.reads() && entrusted_.has(request.value)) {
