@@ -49,8 +49,14 @@ std::optional<double> EventTally::ratio(std::string_view figure) const {
     }
     return total;
   };
-  const double among = ratio->among.empty() ? seconds(length) : sum(ratio->among);
-  return among == 0 ? std::nullopt : std::optional(sum(ratio->of) / among);
+  double of = sum(ratio->of);
+  double among = ratio->among.empty() ? seconds(length) : sum(ratio->among);
+  if (const auto work = unfinished.find(figures->position(*ratio->of.front()));
+      work != unfinished.end() && !ratio->among.empty()) {
+    of += work->second.seconds;
+    among += static_cast<double>(work->second.pieces);
+  }
+  return among == 0 ? std::nullopt : std::optional(of / among);
 }
 
 void Detection::add(const Detection& other) {
@@ -70,23 +76,26 @@ void LagTally::add(const LagTally& other) {
 void EventTally::add_unfinished(std::size_t position, Duration so_far, std::uint64_t pieces) {
   Unfinished& work = unfinished[position];
   work.pieces += pieces;
+  work.seconds += seconds(so_far) * static_cast<double>(pieces);
   for (; pieces > 0; --pieces) work.ages.add(static_cast<std::uint64_t>(so_far.count()));
 }
 
-bool EventTally::understates(const Ratio& quantile) const {
-  const std::size_t position = figures->position(*quantile.of.front());
+bool EventTally::understates(const Ratio& metric) const {
+  const std::size_t position = figures->position(*metric.of.front());
   const auto work = unfinished.find(position);
   if (work == unfinished.end()) return false;
+  if (!metric.quantile)  // A few records are in flight at the end of any run.
+    return work->second.seconds > 0.05 * in_base_unit(*metric.of.front(), counts[position]);
   const LogHistogram& ages = work->second.ages;
   const auto pieces = static_cast<double>(work->second.pieces);
   const double all = static_cast<double>(samples[position]) + pieces;
-  const double tail = (1 - *quantile.quantile) * all;
+  const double tail = (1 - *metric.quantile) * all;
   if (pieces > tail &&
-      ages.quantile(1 - tail / pieces) > histograms[position]->quantile(*quantile.quantile))
+      ages.quantile(1 - tail / pieces) > histograms[position]->quantile(*metric.quantile))
     return true;
   // In a large backlog, work that is still younger than the quantile may yet push it up.
-  const double young = in_base_unit(*quantile.of.front(), ages.quantile(0.1).value_or(0));
-  return pieces > all / 4 && young < ratio(quantile.figure);
+  const double young = in_base_unit(*metric.of.front(), ages.quantile(0.1).value_or(0));
+  return pieces > all / 4 && young < ratio(metric.figure);
 }
 
 void ServiceTally::add_phase(const ServiceTally& phase) {

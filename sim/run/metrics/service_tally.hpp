@@ -47,10 +47,11 @@ struct EventTally {
   std::vector<std::uint64_t> samples;  ///< in each of these
   Duration length{0};                  ///< of the time in which it has counted
 
-  /// Work that was unfinished when the last phase ended. Quantiles count it with its age.
+  /// Work that was unfinished when the last phase ended. Quantiles and means count it with its age.
   struct Unfinished {
     LogHistogram ages;
     std::uint64_t pieces = 0;
+    double seconds = 0;  ///< This is the sum of the ages.
   };
   std::map<std::size_t, Unfinished> unfinished;  ///< by position of the kind
 
@@ -66,8 +67,8 @@ struct EventTally {
   /// One of figures->ratios(); none if nothing has happened of which it could be a share.
   std::optional<double> ratio(std::string_view figure) const;
   void add_unfinished(std::size_t position, Duration so_far, std::uint64_t pieces);
-  /// Whether the quantile depends on how long unfinished work will take, and so is a lower bound.
-  bool understates(const Ratio& quantile) const;
+  /// Whether the metric depends on how long unfinished work will take, and so is a lower bound.
+  bool understates(const Ratio& metric) const;
   void add(const EventTally& other);
 };
 
