@@ -20,6 +20,16 @@ inline std::vector<bool> workload_mask(const RunHistory& history,
   return member;
 }
 
+/// Whether any operation of `workloads` may have changed what is stored.
+inline bool has_writes(const RunHistory& history, std::span<const std::uint16_t> workloads) {
+  const std::vector<bool> member = workload_mask(history, workloads);
+  for (const Operation& operation : history.operations) {
+    const bool changes = operation.writes() || operation.updates();
+    if (changes && member[operation.workload] && operation.outcome != Outcome::failed) return true;
+  }
+  return false;
+}
+
 /// The only operation that can have written `value`; `nobody` for nil and for what is no id + 1.
 inline OperationId writer_of(const RunHistory& history, Value value) {
   return value == nil || value > history.operations.size() ? nobody

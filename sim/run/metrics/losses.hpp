@@ -39,7 +39,7 @@ struct Losses {
   std::vector<OperationId> dirty_reads;
   /// The share of the stored writes that last writer wins discarded for a concurrent write.
   double overruled = 0;
-  bool is_untracked = false;  ///< no node has said what it holds
+  bool is_untracked = false;  ///< no node has said what it holds, or no client wrote
 
   /// Null unless the write of that value is lost.
   const LostWrite* find(Value value) const;

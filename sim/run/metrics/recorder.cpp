@@ -334,6 +334,7 @@ void Recorder::enter_phase(std::size_t phase) {
   for (Service* service : services_) service->settle_accounts();
   for (std::size_t service = 0; service < services_.size(); ++service) {
     account_leaderless(service, simulation_.queue().now());
+    loads_[service].restart();
     if (services_[service]->monitor() == nullptr) sample_levels(service, std::nullopt);
     Traffic now = traffic(service);
     if (ServiceTally* tally = current(service)) {
@@ -505,6 +506,8 @@ void Recorder::count_losses(std::size_t service, std::span<const std::uint16_t> 
       end.logs.emplace_back(of.endpoint(node).id(), log->unapplied_writes());
   }
   Losses& losses = losses_[service] = find_losses(*ledger, end);
+  // The history lacks the writes of consumers, so their loss cannot be found.
+  losses.is_untracked |= losses.writes.empty() && !has_writes(ledger->history(), workloads);
   if (ledger->has_conflicts()) {
     const OverruledWrites& overruled = OverruledWrites::of(of.world());
     double count = 0;

@@ -13,17 +13,24 @@ ServiceLoadSeries::ServiceLoadSeries(const Service& service) : service_(&service
   cold_sort(nodes_, {}, [](const Node& node) { return node.endpoint->host(); });
 }
 
+void ServiceLoadSeries::restart() {
+  for (Node& node : nodes_) node.behind = {};
+}
+
 void ServiceLoadSeries::close_interval(Time at, Duration length, Series& series) {
+  constexpr std::array metrics{"cpu_utilisation", "disk_utilisation", "thread_utilisation"};
+  if (std::ranges::any_of(nodes_, [at](const Node& node) { return node.endpoint->since() > at; }))
+    restart();
   std::uint64_t requests = 0;
   Duration cpu{0};  // of the service's nodes on one host
   Duration disk{0};
-  std::array<std::pair<const char*, double>, 3> highest{
-      {{"cpu_utilisation", 0}, {"disk_utilisation", 0}, {"thread_utilisation", 0}}};
-  const auto note = [&](std::size_t resource, double busy, double capacity) {
-    if (busy > 0)
-      highest.at(resource).second = std::max(highest.at(resource).second, busy / capacity);
-  };
+  Utilisations shown{};
   for (std::size_t i = 0; i < nodes_.size(); ++i) {
+    const auto note = [&](std::size_t resource, double busy, double capacity) {
+      double& behind = nodes_[i].behind.at(resource);
+      if (busy > 0) behind -= std::min(1.0, busy / capacity);
+      shown.at(resource) = std::max(shown.at(resource), -behind);
+    };
     const Endpoint& endpoint = *nodes_[i].endpoint;
     requests += endpoint.requests_taken();
     if (i > 0 && nodes_[i - 1].endpoint->host() != endpoint.host()) cpu = disk = Duration::zero();
@@ -38,9 +45,11 @@ void ServiceLoadSeries::close_interval(Time at, Duration length, Series& series)
   }
   const auto taken = static_cast<double>(requests - std::exchange(requests_, requests));
   series.push_back({at, "service", service_->name(), "request_rate", taken / seconds(length)});
-  for (const auto& [metric, value] : highest) {
-    if (value > 0)
-      series.push_back({at, "service", service_->name(), metric, std::min(1.0, value)});
+  for (std::size_t i = 0; i < metrics.size(); ++i) {
+    for (Node& node : nodes_) node.behind.at(i) += shown.at(i);
+    was_used_.at(i) |= shown.at(i) > 0;
+    if (was_used_.at(i))
+      series.push_back({at, "service", service_->name(), metrics.at(i), shown.at(i)});
   }
 }
 
