@@ -296,6 +296,7 @@ Measured Summary::capacity() const {
       services_without_cpu().size() == services.size())
     return {};
   if (!busiest[0].saturated) return busiest[0].saturates_at;
+  goodput -= busiest[0].follow_up_reads.value_or(0);
   // Consumers and replicas fall behind without slowing their clients down.
   return owner.consumes.empty() && !owner.apply_backlog ? goodput : Measured::unknown;
 }

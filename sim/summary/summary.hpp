@@ -293,11 +293,12 @@ struct Check {
 struct Busiest {
   std::string resource, of, calls, pool;
   Measured utilisation, on, out_of, load, saturates_at, from, to;
+  Measured follow_up_reads;  ///< This rate is part of the goodput, but not of the load.
   bool saturated = false, waits_for_calls = false;
   Names shared_with, rests_on;
   Basis basis;  ///< derived
   FAULTLINE_FIELDS(resource, of, calls, pool, utilisation, on, out_of, load, saturates_at, from, to,
-                   saturated, waits_for_calls, shared_with, rests_on, basis)
+                   saturated, waits_for_calls, shared_with, rests_on, basis, follow_up_reads)
 };
 
 struct TcpStall {

@@ -20,6 +20,7 @@
 #include "sim/run/diagnosis/stale_source.hpp"
 #include "sim/run/diagnosis/symptoms.hpp"
 #include "sim/run/diagnosis/triggers.hpp"
+#include "sim/run/metrics/own_writes.hpp"
 
 namespace faultline {
 namespace {
@@ -184,7 +185,8 @@ class Diagnostician {
     std::size_t requests = 0;
     for (std::size_t i = 0; i < evidence_.workloads.size(); ++i) {
       if (is_passive(scenario_.workloads[i])) continue;
-      requests += intended_in(evidence_.workloads[i].arrivals(), time.from, time.to).size();
+      requests += intended_in(evidence_.workloads[i].arrivals(), time.from, time.to).size() -
+                  follow_up_reads(scenario_, evidence_.run.history(), i, time.from, time.to);
     }
     return static_cast<double>(requests) / seconds(time.to - time.from);
   }

@@ -9,7 +9,7 @@
 namespace faultline {
 namespace {
 
-/// Visits each answered read with its session's previous operation, if that had the same key. If
+/// Visits each read with its session's previous operation, if that had the same key. If
 /// `visit` returns true, the read does not count as the previous operation of the next one.
 template <class Visit>
 void for_each_follow_up_read(const RunHistory& history, std::uint16_t workload, Visit visit) {
@@ -18,7 +18,7 @@ void for_each_follow_up_read(const RunHistory& history, std::uint16_t workload, 
     const Operation read = history.operations[id];
     if (read.workload != workload || read.part) continue;
     const Operation previous = std::exchange(latest[read.session], read);
-    if (answered_read(read) && previous.key == read.key && visit(id, read, previous))
+    if (read.reads() && previous.key == read.key && visit(id, read, previous))
       latest[read.session] = {};
   }
 }
@@ -36,23 +36,38 @@ bool misses_write(const RunHistory& history, const Operation& read, const Operat
 
 void for_each_read_back(const RunHistory& history, std::uint16_t workload,
                         const std::function<void(OperationId read, bool missed)>& visit) {
-  for_each_follow_up_read(history, workload,
-                          [&](OperationId id, const Operation& read, const Operation& write) {
-                            if (write.writes() && write.outcome == Outcome::ok)
-                              visit(id, misses_write(history, read, write));
-                            return false;
-                          });
+  for_each_follow_up_read(
+      history, workload, [&](OperationId id, const Operation& read, const Operation& write) {
+        if (answered_read(read) && write.writes() && write.outcome == Outcome::ok)
+          visit(id, misses_write(history, read, write));
+        return false;
+      });
 }
 
 void for_each_reread(const RunHistory& history, std::uint16_t workload,
                      const std::function<void(OperationId read, bool went_back)>& visit) {
   for_each_follow_up_read(
       history, workload, [&](OperationId id, const Operation& read, const Operation& first) {
-        if (!answered_read(first)) return false;
+        if (!answered_read(read) || !answered_read(first)) return false;
         const OperationId seen = writer_of(history, first.observed);
         visit(id, seen != nobody && misses_write(history, read, history.operations[seen]));
         return true;
       });
+}
+
+std::size_t follow_up_reads(const Scenario& scenario, const RunHistory& history,
+                            std::size_t workload, Time from, Time to) {
+  const WorkloadSettings& settings = scenario.workloads[workload];
+  if (!settings.read_after_write && !settings.read_again) return 0;
+  std::size_t count = 0;
+  const auto visit = [&](OperationId, const Operation& read, const Operation& first) {
+    const auto& delay = first.writes() ? settings.read_after_write : settings.read_again;
+    if (!delay || first.outcome != Outcome::ok) return false;
+    if (read.intended >= from && read.intended < to) ++count;
+    return true;
+  };
+  for_each_follow_up_read(history, static_cast<std::uint16_t>(workload), visit);
+  return count;
 }
 
 }  // namespace faultline

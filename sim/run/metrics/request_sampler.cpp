@@ -50,6 +50,10 @@ Obstacle tcp_backoff(const Inquiry& inquiry, std::span<const EndpointId> group) 
 
 }  // namespace
 
+bool is_sampled(OperationId operation, std::uint32_t weight) {
+  return (scatter(operation) & (weight - 1)) == 0;
+}
+
 void RequestSampler::watch_obstacles(const Scenario& scenario,
                                      std::span<const std::unique_ptr<Service>> services,
                                      std::vector<bool> of_store, Time from) {
@@ -219,7 +223,7 @@ std::uint32_t RequestSampler::weight_of(OperationId operation) {
   std::size_t halvings = halved_at.size();
   while (halvings > 0 && operation < halved_at[halvings - 1]) --halvings;
   const std::uint32_t weight = 1U << std::min<std::size_t>(halvings, 31);
-  return (scatter(operation) & (weight - 1)) == 0 ? weight : 0;
+  return is_sampled(operation, weight) ? weight : 0;
 }
 
 void RequestSampler::count_span(OperationId operation) {

@@ -44,6 +44,10 @@ struct RequestSpan {
   bool has_peers = false;     ///< its node asked others of its service, or waited for one
 };
 
+/// Whether the operation is followed at a rate of one in `weight`, which is a power of two. If it
+/// is, it is also followed at all higher rates.
+bool is_sampled(OperationId operation, std::uint32_t weight);
+
 /// A sampled request waited for something, or was refused by it.
 struct RequestWait {
   ResourceRef resource;

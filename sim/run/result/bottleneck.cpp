@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "sim/core/cold_sort.hpp"
+#include "sim/run/metrics/own_writes.hpp"
 #include "sim/run/result/row_contention.hpp"
 #include "sim/run/result/usage_figures.hpp"
 
@@ -357,10 +358,16 @@ Json LoadAnalysis::bottlenecks() const {
                                 : LoadWindow{phases.front().from, phases.back().to};
     Stretch stretch{
         run_.recorder().service_usage().loads(phase), phase, {}, phase_length(run_, phase), time};
-    for (const auto& of_workload : tallies_) {
-      stretch.operations.push_back(static_cast<double>(of_workload[phase].all.operations));
+    double follow_ups = 0;
+    for (std::size_t i = 0; i < tallies_.size(); ++i) {
+      const auto own = static_cast<double>(
+          follow_up_reads(run_.scenario(), run_.history(), i, time.from, time.to));
+      stretch.operations.push_back(static_cast<double>(tallies_[i][phase].all.operations) - own);
+      follow_ups += own;
     }
-    by_phase[phase_name(run_, phase)] = bottlenecks_in(stretch);
+    for (Json& each : by_phase[phase_name(run_, phase)] = bottlenecks_in(stretch)) {
+      if (follow_ups > 0) each["follow_up_reads"] = follow_ups / stretch.length;
+    }
   }
   if (Json peak = bottlenecks_at_peak(); !peak.is_null()) by_phase["peak"] = std::move(peak);
   return by_phase;

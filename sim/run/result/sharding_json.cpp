@@ -8,6 +8,7 @@
 
 #include "sim/model/key_layout.hpp"
 #include "sim/run/metrics/leader_changes.hpp"
+#include "sim/run/metrics/own_writes.hpp"
 #include "sim/run/metrics/tally.hpp"
 #include "sim/run/result/result.hpp"
 
@@ -182,7 +183,7 @@ class ShardAnalyst {
     return service_.copy_of(service_.number_of(call.to));
   }
 
-  /// The sampled requests that reached the shards from outside.
+  /// An even sample of the requests that reached the shards from outside.
   std::vector<const RequestSpan*> calls_in(TimeWindow time) const {
     std::vector<const RequestSpan*> calls;
     for (const RequestSpan& each : run_.request_spans()) {
@@ -192,6 +193,10 @@ class ShardAnalyst {
           each.sent >= time.from && each.sent < time.to)
         calls.push_back(&each);
     }
+    // Each workload has a sampling rate of its own, which falls with time. The lowest applies here.
+    std::uint32_t weight = 1;
+    for (const RequestSpan* each : calls) weight = std::max(weight, each->weight);
+    std::erase_if(calls, [&](const auto* each) { return !is_sampled(each->operation, weight); });
     return calls;
   }
 
@@ -209,13 +214,18 @@ class ShardAnalyst {
     return time;
   }
 
-  /// Of the workloads that reach the store.
-  Json requests_in(TimeWindow time) const {
+  std::set<std::size_t> workloads() const {
     const Scenario& scenario = run_.scenario();
     std::set<std::size_t> workloads;
     for (std::size_t i = 0; i < scenario.workloads.size(); ++i) {
       if (reaches(scenario.services, target_of(scenario, i), position_)) workloads.insert(i);
     }
+    return workloads;
+  }
+
+  /// Of the workloads that reach the store.
+  Json requests_in(TimeWindow time) const {
+    const std::set<std::size_t> workloads = this->workloads();
     std::vector<Duration> latencies;
     std::uint64_t failed = 0;
     for (const Operation& each : run_.history().operations) {
@@ -248,7 +258,11 @@ class ShardAnalyst {
     state["saturated"] = busiest >= saturation;
     constexpr double min_utilisation = 1e-4;  // below it, the store has no limit to speak of
     if (busiest > min_utilisation && busiest < saturation) {
-      state["capacity"] = state["served"].get<double>() / seconds(time.to - time.from) / busiest;
+      double arrivals = state["served"];
+      for (const std::size_t each : workloads())
+        arrivals -= static_cast<double>(
+            follow_up_reads(run_.scenario(), run_.history(), each, time.from, time.to));
+      state["capacity"] = arrivals / seconds(time.to - time.from) / busiest;
     }
     return state;
   }
