@@ -39,9 +39,11 @@ struct Verdicts {
   std::string caveat{};   ///< why they do not
   std::string anomaly{};  ///< It broke the weakest isolation level that is violated.
   summary::Keyed<std::string> assumes{};  ///< These are the conditions of the guarantee.
+  Measured inverted_reads{};
+  std::string inverted_because{};
   FAULTLINE_FINDING("consistency", model, holding, violating, other_violations, checked, trials,
                     dirty_reads, sampled, lost_writes, guaranteed, promised, caveat, anomaly,
-                    assumes)
+                    assumes, inverted_reads, inverted_because)
 
   std::string property() const { return property_checked_by(model); }
 
@@ -89,6 +91,13 @@ struct Verdicts {
       found.tone = other_violations.empty() && !lost_writes ? Tone::good : Tone::plain;
     found.is_detail = found.tone != Tone::bad &&
                       (other_violations.empty() || other_violations == Names{"convergence"});
+    if (inverted_reads > 0)
+      found.cause = fmt::format(
+          "No read was stale, but there {} {}: {}.", inverted_reads == 1 ? "was" : "were",
+          wording::counted(inverted_reads, "inverted read"),
+          inverted_because.empty()
+              ? "a read missed an unfinished write that an earlier read had returned"
+              : inverted_because);
     if (dirty_reads > 0)
       found.cause = wording::counted(dirty_reads, "dirty read") +
                     " returned an unacknowledged write that was then rolled back.";
@@ -188,7 +197,14 @@ Verdicts verdicts_of(const Summary& run) {
     all.guaranteed &= check->guaranteed;
     all.assumes.insert(store.guarantee_assumes.begin(), store.guarantee_assumes.end());
   }
-  if (!all.violating.empty()) all.dirty_reads = run.services[all.violating[0]].dirty_reads;
+  if (!all.violating.empty()) {
+    const Service& store = run.services[all.violating[0]];
+    all.dirty_reads = store.dirty_reads;
+    all.inverted_because = store.risk("inverted_reads");
+    for (const Workload& each : run.workloads)
+      all.inverted_reads =
+          all.inverted_reads.value_or(0) + each.all().numbers("inverted_reads").value_or(0);
+  }
   for (const Check& check : run.checks) {  // a monitor has findings of its own
     if (all.violating.empty() && check.service.empty() && check.violated())
       all.other_violations.push_back(check.name);

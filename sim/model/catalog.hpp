@@ -102,6 +102,8 @@ struct Settlement {
   /// A store with an isolation level sets "level", the check that it "promises", and the clauses
   /// "loses_because", "skews_because", "aborts_because" and "deadlocks_because".
   std::map<std::string, std::string> isolation{};
+  /// This clause says why a read can miss an unfinished write that an earlier read has returned.
+  std::string inverted_because{};
 };
 
 /// An endpoint of a service. Requests for it have the kind custom_kind(its name).

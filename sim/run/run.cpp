@@ -7,6 +7,7 @@
 #include "sim/components/transport/tcp_layer.hpp"
 #include "sim/core/to_size.hpp"
 #include "sim/run/cost/billing_meter.hpp"
+#include "sim/run/history_queries.hpp"
 #include "sim/run/store_log.hpp"
 #include "sim/run/tcp.hpp"
 #include "sim/scenario/changes/rollouts.hpp"
@@ -248,8 +249,9 @@ std::vector<bool> Run::checked_for_staleness() const {
   for (const auto& [keeper, workloads] : workloads_by_keeper()) {
     const ServiceSettings& store = scenario_.services[keeper];
     const DataKind kind = store.model->data_kind(store.parameters.get());
-    for (const std::uint16_t workload : workloads)
-      checked[workload] = kind == DataKind::registers || kind == DataKind::transactional;
+    if (kind != DataKind::registers && kind != DataKind::transactional) continue;
+    if (!has_writes(history_, workloads)) continue;
+    for (const std::uint16_t workload : workloads) checked[workload] = true;
   }
   return checked;
 }

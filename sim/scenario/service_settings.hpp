@@ -35,6 +35,7 @@ struct ServiceSettings {
   std::string client_assumption{};   ///< the one of them that does not hold for a driver
   std::string silence_assumption{};  ///< the one that does not matter if only processes die
   std::string stale_because{};       ///< see Settlement
+  std::string inverted_because{};
   std::string lost_because{};
   std::map<std::string, std::string> isolation{};
   std::string split_because{};

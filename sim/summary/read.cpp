@@ -55,7 +55,7 @@ void complete_service(Service& service, const Summary& run, const Json& json) {
   }
   if (json.contains("nodes")) {
     const double nodes = static_cast<double>(json["nodes"].size()) - json.value("spare_nodes", 0.0);
-    service.size = json.contains("part_of") || service.embedded
+    service.size = json.contains("part_of") || json.contains("controller") || service.embedded
                        ? 0
                        : json.value("hosts", json.value("initial_size", nodes));
   }
@@ -177,7 +177,7 @@ void complete_diagnosis(Summary& run) {
   }
 }
 
-/// A result has a count of 0 for what no check could have found. A summary has it as unknown.
+/// A result from before 0.9 has a count of 0 for what no check could have found.
 void forget_unmeasured(Summary& run) {
   for (Workload& workload : run.workloads) {
     for (Requests& phase : workload.phases) {

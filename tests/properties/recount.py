@@ -19,7 +19,7 @@ def availability(history, workload):
 
 
 def stale_reads(history, workload):
-    """Reads that began when a version was established that is newer than all they returned."""
+    """Reads that began when a write was acknowledged that is newer than all they returned."""
     established = defaultdict(lambda: inf, {None: -inf})
     writes = defaultdict(list)
     for each in history:
@@ -33,7 +33,7 @@ def stale_reads(history, workload):
         if is_ok(read, "get") and read["workload"] == workload:
             newest = max(established[value] for value in read["observed"])
             count += any(newest <= write["invoked"]
-                         and established[write["written"]] <= read["invoked"]
+                         and write["outcome"] == "ok" and write["completed"] <= read["invoked"]
                          for write in writes[read["key"]])
     return count
 

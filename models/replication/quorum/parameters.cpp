@@ -301,10 +301,8 @@ void explain_anomalies(const Parameters& parameters, bool has_fallbacks, Settlem
     }
   } else if (has_fallbacks) {
     out.stale_because = "fallback nodes count for a quorum, so quorums need not overlap (sloppy)";
-  } else {
-    out.stale_because = why_reads_regress(parameters);
-    out.reads_own_writes = true;
   }
+  out.inverted_because = why_reads_regress(parameters);
   out.lost_because = "a write waits for " + replicas(write) + " of " + std::to_string(n) +
                      " replicas (write_quorum)";
   if (overlap(write, write, n)) {

@@ -58,7 +58,8 @@ class HierarchyJudge {
       hierarchy.stale_reads = measure_staleness(history_, options_.workloads);
       settle(judge_bounded_staleness(history_, hierarchy.stale_reads, options_));
       hierarchy.staleness = smallest_bound(hierarchy.stale_reads);
-      std::erase_if(hierarchy.stale_reads, [](const ReadStaleness& each) { return !each.stale(); });
+      std::erase_if(hierarchy.stale_reads,
+                    [](const ReadStaleness& each) { return !each.violates_linearizability(); });
     }
     if (states != nullptr) settle(check_convergence(*states, options_));
     for (auto& verdict : verdicts_) {

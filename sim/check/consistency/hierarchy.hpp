@@ -51,7 +51,7 @@ struct Hierarchy {
   std::vector<ConsistencyVerdict> levels;  ///< in the order of consistency_levels()
   /// The smallest bounds of staleness that held: how many versions, and for how long.
   StalenessBound staleness;
-  std::vector<ReadStaleness> stale_reads;  ///< in order of invocation
+  std::vector<ReadStaleness> stale_reads;  ///< with the inverted ones, in order of invocation
 
   const ConsistencyVerdict* find(std::string_view name) const;
   /// The promises that held while nothing that implies them did. Without bounded staleness, which

@@ -55,7 +55,7 @@ std::size_t RegisterJudge::wrong_reads() const {
   std::size_t wrong = 0;
   for (const ReadStaleness& each : measure_key_staleness(history_, operations_)) {
     const Operation& read = operation(each.read);
-    if (each.stale() || misread(read, versions_.find(read.observed))) ++wrong;
+    if (each.violates_linearizability() || misread(read, versions_.find(read.observed))) ++wrong;
   }
   return wrong;
 }

@@ -39,7 +39,7 @@ struct Question {
   OperationId read;
 };
 
-/// Answers reads in order of their calls, while versions appear in order of their establishment.
+/// Answers reads in order of their calls, while versions appear in order of their acknowledgement.
 class StalenessOfKey {
  public:
   StalenessOfKey(const History& history, std::span<const OperationId> operations)
@@ -50,37 +50,48 @@ class StalenessOfKey {
     std::sort(by_call_.begin(), by_call_.end(), [](const Version& a, const Version& b) {
       return std::tie(a.called, a.value) < std::tie(b.called, b.value);
     });
-    earliest_from_.resize(by_call_.size() + 1, endless);
+    acknowledged_.resize(by_call_.size(), beginning);
+    earliest_from_.resize(by_call_.size() + 1);
     for (std::size_t position = by_call_.size(); position-- > 0;) {
-      earliest_from_[position] =
-          std::min(earliest_from_[position + 1], by_call_[position].established);
+      const Version& version = by_call_[position];
+      if (version.write != nobody)
+        acknowledged_[position] = answered(history.operations[version.write]);
+      const Earliest& later = earliest_from_[position + 1];
+      earliest_from_[position] = {std::min(later.acknowledged, acknowledged_[position]),
+                                  std::min(later.established, version.established)};
     }
     collect_questions(history, operations);
   }
 
   void measure(std::vector<ReadStaleness>& results) const {
-    std::vector<std::size_t> by_establishment(by_call_.size());
+    std::vector<std::size_t> by_answer(by_call_.size());
     for (std::size_t position = 0; position < by_call_.size(); ++position) {
-      by_establishment[position] = position;
+      by_answer[position] = position;
     }
-    std::sort(by_establishment.begin(), by_establishment.end(), [&](std::size_t a, std::size_t b) {
-      return std::tie(by_call_[a].established, a) < std::tie(by_call_[b].established, b);
+    std::sort(by_answer.begin(), by_answer.end(), [&](std::size_t a, std::size_t b) {
+      return std::tie(acknowledged_[a], a) < std::tie(acknowledged_[b], b);
     });
     PrefixCounter counter(by_call_.size());
-    std::uint32_t established = 0;
+    std::uint32_t answers = 0;
     for (const Question& question : questions_) {
-      while (established < by_establishment.size() &&
-             by_call_[by_establishment[established]].established < question.called) {
-        counter.mark(by_establishment[established++]);
+      while (answers < by_answer.size() && acknowledged_[by_answer[answers]] < question.called) {
+        counter.mark(by_answer[answers++]);
       }
       const std::size_t newer = first_called_after(question.basis);
-      ReadStaleness result{question.read, established - counter.below(newer), {}};
-      if (result.stale()) result.behind = question.called.at - earliest_from_[newer].at;
+      ReadStaleness result{question.read, answers - counter.below(newer), {}};
+      if (result.stale())
+        result.behind = question.called.at - earliest_from_[newer].acknowledged.at;
+      result.inverted = !result.stale() && earliest_from_[newer].established < question.called;
       results.push_back(result);
     }
   }
 
  private:
+  struct Earliest {
+    Moment acknowledged = endless;
+    Moment established = endless;
+  };
+
   void collect_questions(const History& history, std::span<const OperationId> operations) {
     questions_.reserve(operations.size());
     for (const OperationId id : operations) {
@@ -107,8 +118,9 @@ class StalenessOfKey {
   }
 
   KeyVersions versions_;
-  std::vector<Version> by_call_;       ///< those established at some time
-  std::vector<Moment> earliest_from_;  ///< the first establishment from a position on
+  std::vector<Version> by_call_;         ///< those established at some time
+  std::vector<Moment> acknowledged_;     ///< likewise
+  std::vector<Earliest> earliest_from_;  ///< among those from a position on
   std::vector<Question> questions_;
 };
 

@@ -16,15 +16,18 @@ namespace faultline {
 /// One answered get.
 struct ReadStaleness {
   OperationId read = 0;
-  /// How many versions it missed: established before the read began (by their write's answer, or
-  /// because another read had already returned them) and definitely newer than all it returned (see
-  /// versions.hpp). Writes concurrent with the read, or with the write of what it returned, do not
-  /// count, so this is a lower bound that no order of the writes can undercut.
+  /// How many versions it missed: acknowledged before the read began, and definitely newer than all
+  /// it returned (see versions.hpp). Writes concurrent with the read, or with the write of what it
+  /// returned, do not count, so this is a lower bound that no order of the writes can undercut.
   std::uint32_t versions = 0;
-  /// For how long the first of them had been established when the read began; zero if none.
+  /// For how long the first of them had been acknowledged when the read began; zero if none.
   Duration behind{};
+  /// It is not stale, but missed an unfinished write that an earlier read had returned. This is a
+  /// new-old inversion, which overlapping quorums alone do not prevent.
+  bool inverted = false;
 
   bool stale() const { return versions > 0; }
+  bool violates_linearizability() const { return stale() || inverted; }
 };
 
 /// The staleness of every answered get of `workloads` (empty = of everybody), in order of

@@ -327,7 +327,11 @@ FrontierVerdict judge_bound(const FrontierBound& bound, const std::vector<Trial>
     return !overloaded_at_full_size(member_at(trial.outline, {"extrapolation"}), bound.figure.phase)
                 .empty();
   };
-  if (std::ranges::any_of(trials, overloads)) return FrontierVerdict::fails;
+  const auto is_null = [at = Json::json_pointer(bound.figure.pointer)](const Trial& trial) {
+    return trial.measured.contains(at) && trial.measured[at].is_null();
+  };
+  if (std::ranges::any_of(trials, overloads) || std::ranges::any_of(trials, is_null))
+    return FrontierVerdict::fails;
   const auto estimate = estimate_of_bound(bound, trials, confidence, &pool);
   if (!estimate) return FrontierVerdict::undecided;
   const auto quantile = quantile_named(Json::json_pointer(bound.figure.pointer));

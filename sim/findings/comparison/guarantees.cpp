@@ -86,6 +86,15 @@ Quantity check_row(const ComparedRuns& runs, const std::string& name, const std:
   if (share_stale_risk(runs) || !any_run(runs, [&](const Summary& run) { return level(run) == 2; }))
     return row;
   row.subject = "staleness";
+  row.cause = [](const Summary& run, const Summary&) {
+    const auto has_some = [](const Workload& each) {
+      return each.all().numbers("inverted_reads") > 0;
+    };
+    const auto is_stale = [](const Workload& each) { return each.all().stale_reads > 0; };
+    const bool is_only_inverted = std::ranges::any_of(run.workloads, has_some) &&
+                                  std::ranges::none_of(run.workloads, is_stale);
+    return is_only_inverted ? run.risk("inverted_reads") : "";
+  };
   std::erase_if(row.worse, [&](std::size_t run) { return row.values[run] != 2; });
   return row;
 }
@@ -107,7 +116,10 @@ void add_risk(const ComparedRuns& runs, const std::string& risk, const char* tit
     if (run.measured.empty() != is_storeless ||
         (!is_storeless && !run.services[run.measured.front().name].risks))
       return {};
-    return met(run) || !why(run).empty() ? 1 : 0;
+    if (met(run) || !why(run).empty()) return 1;
+    const auto is_checked = [](const Workload& each) { return each.all().stale_reads.known(); };
+    return risk != "stale_reads" || std::ranges::any_of(run.workloads, is_checked) ? Measured(0)
+                                                                                   : Measured();
   };
   if (!any_run(runs, [&](const Summary& run) {
         return at_risk(run).known() && !run.risk(risk).empty() && !met(run);

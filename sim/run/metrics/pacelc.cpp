@@ -14,8 +14,7 @@ void classify_partition(const PacelcEvidence& evidence, PacelcClass& result) {
   }
   const double of_reads = evidence.reads_served.value_or(1);
   const double of_writes = evidence.writes_served.value_or(1);
-  const bool usually_consistent =
-      evidence.stale_fraction_otherwise == 0 && !evidence.claims_latency;
+  const bool usually_consistent = evidence.consistent_otherwise() && !evidence.claims_latency;
   const PartitionBehaviour behaviour{
       .served_every_side = std::min(of_reads, of_writes) >= served,
       .consistent = evidence.linearizable && !evidence.lost_writes,
@@ -44,12 +43,16 @@ void classify_partition(const PacelcEvidence& evidence, PacelcClass& result) {
 void classify_otherwise(const PacelcEvidence& evidence, PacelcClass& result) {
   const bool waits = evidence.nearest_region_round_trip > 0 &&
                      evidence.median_latency_otherwise >= evidence.nearest_region_round_trip;
-  if (evidence.stale_fraction_otherwise > 0) {
+  if (!evidence.consistent_otherwise()) {
     result.otherwise = waits ? "-" : "L";
-    result.why.push_back(fmt::format(
-        "without a fault {:.3f} % of the reads were stale, at a median latency of {:.2f} ms{}",
-        100 * evidence.stale_fraction_otherwise, 1e3 * evidence.median_latency_otherwise,
-        waits ? ", a round trip to another region or more: neither L nor C" : ""));
+    const std::string anomaly = evidence.stale_fraction_otherwise > 0
+                                    ? fmt::format("{:.3f} % of the reads were stale",
+                                                  100 * evidence.stale_fraction_otherwise)
+                                    : "some reads were inverted";
+    result.why.push_back(
+        fmt::format("without a fault {}, at a median latency of {:.2f} ms{}", anomaly,
+                    1e3 * evidence.median_latency_otherwise,
+                    waits ? ", a round trip to another region or more: neither L nor C" : ""));
   } else if (evidence.median_write_latency_otherwise &&
              *evidence.median_write_latency_otherwise < evidence.nearest_region_round_trip) {
     result.why.push_back(

@@ -5,6 +5,7 @@
 // how does it trade Latency against Consistency?
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <vector>
@@ -23,12 +24,17 @@ struct PacelcEvidence {
   bool claims_latency = false;  ///< its settings allow stale reads without any fault
   bool sampled = false;         ///< only a sample of it was checked
   double stale_fraction_otherwise = 0;
+  std::uint64_t inverted_reads_otherwise = 0;
   /// Median latency without partitions, in seconds, and the typical round trip to the nearest node
   /// of another region (0 with one region): who never waits for another region chose latency.
   double median_latency_otherwise = 0;
   double nearest_region_round_trip = 0;
   /// The same of writes to a service that is in several regions; nothing if there were none.
   std::optional<double> median_write_latency_otherwise;
+
+  bool consistent_otherwise() const {
+    return stale_fraction_otherwise == 0 && inverted_reads_otherwise == 0;
+  }
 };
 
 struct PacelcClass {

@@ -73,6 +73,7 @@ struct Tally : OutcomeCounts {
 struct StalenessTally {
   std::uint64_t reads = 0;  ///< that ended ok and could be judged
   std::uint64_t stale = 0;
+  std::uint64_t inverted = 0;
   double time_total = 0;  ///< seconds, over the stale ones
   double time_max = 0;
   std::uint64_t versions_total = 0;

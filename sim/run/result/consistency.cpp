@@ -262,14 +262,11 @@ void mark_as_sampled(ConsistencyReport& report) {
   }
 }
 
-/// Without a write no level can be violated, so none has held.
+/// Without a write no level can be violated, so none has held, and no read was fresh.
 void withhold_untested(ConsistencyReport& report, const RunHistory& history,
                        std::span<const std::uint16_t> workloads) {
-  const std::vector<bool> judged = workload_mask(history, workloads);
-  for (const Operation& operation : history.operations) {
-    const bool changes = operation.writes() || operation.updates();
-    if (changes && judged[operation.workload] && operation.outcome != Outcome::failed) return;
-  }
+  if (has_writes(history, workloads)) return;
+  report.stale_reads.reset();
   report.linearizable = false;
   report.hierarchy["strongest"] = Json::array();
   for (Json& level : report.hierarchy["levels"]) {
@@ -340,7 +337,8 @@ ConsistencyReport report_history(const Run& run, std::size_t service,
       report_transactions(run.history(), check_isolation_levels(history, options), of);
   report.stale_reads = report.linearizable ? std::vector<ReadStaleness>{}
                                            : measure_staleness(history, options.workloads);
-  std::erase_if(*report.stale_reads, [](const ReadStaleness& each) { return !each.stale(); });
+  std::erase_if(*report.stale_reads,
+                [](const ReadStaleness& each) { return !each.violates_linearizability(); });
   return report;
 }
 
@@ -372,8 +370,8 @@ ConsistencyReport report_sampled_consistency(
   const Sample sample = draw_sample(history, options.workloads, plan, anomalies);
   ConsistencyReport report =
       report_sample(history, sample, anomalies, states, kind, options, checks_orders);
-  withhold_untested(report, history, options.workloads);
   report.stale_reads.emplace();
+  withhold_untested(report, history, options.workloads);
   if (sample.complete) return report;
   mark_as_sampled(report);
   report.sampling = {

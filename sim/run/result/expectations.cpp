@@ -95,9 +95,7 @@ std::string missing_evidence(const Scenario& scenario, const Expectation& expect
     return operations == 0 && needs_clients ? "there were no operations" : "";
   }
   const Json& phase = result["workloads"][expectation.of]["phases"][expectation.phase];
-  if (phase["operations"] == 0) return "there were no operations in this phase";
-  const bool of_reads = expectation.metric.starts_with("stale");
-  return of_reads && phase["stale_fraction"].is_null() ? "no read was checked in this phase" : "";
+  return phase["operations"] == 0 ? "there were no operations in this phase" : "";
 }
 
 bool only_overwrites(const Json& workload) {
@@ -143,7 +141,8 @@ Json judge_metric(const Expectation& expectation, const Json& result) {
     if (value != nullptr) {
       why = expectation.metric == "recovery_time"
                 ? "clients did not recover, or no fault began in this phase"
-                : "the metric has no value in this phase";
+            : expectation.metric.starts_with("stale") ? "no read was checked in this phase"
+                                                      : "the metric has no value in this phase";
     }
     entry["why"] = why;
     return entry;
@@ -177,7 +176,7 @@ std::string verdict_of(const std::string& service, const Expectation& expectatio
   std::string verdict =
       checks.contains(name) ? checks[name]["verdict"].get<std::string>() : "not judged";
   const StalenessBound& bounds = expectation.staleness;
-  if (checks.contains(name) && (bounds.versions || bounds.within)) {
+  if (passed(verdict) && (bounds.versions || bounds.within)) {
     // The result says which bounds held; whatever is looser held, too.
     const auto versions = checks[name]["versions"].get<std::uint32_t>();
     const auto within = checks[name]["within"].get<double>();

@@ -54,6 +54,7 @@ const MetricNames& totals_of_workloads() {
                                  "goodput",
                                  "answer_rate",
                                  "stale_reads",
+                                 "inverted_reads",
                                  "lost_updates",
                                  "in_flight_at_fault",
                                  "used",
@@ -97,7 +98,7 @@ class Extrapolator {
     for (std::size_t i = 0; i < scenario_.services.size(); ++i) extrapolate_service(i);
     extrapolate_hosts();
     extrapolate_links();
-    multiply_named(result_["bottlenecks"], {"load", "saturates_at"}, times_);
+    multiply_named(result_["bottlenecks"], {"load", "saturates_at", "follow_up_reads"}, times_);
     for (const char* part : {"diagnosis", "resources", "tcp"}) {
       if (!result_.contains(part)) continue;
       multiply_named(result_[part],

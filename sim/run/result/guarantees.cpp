@@ -74,6 +74,7 @@ Json risks_of(const ServiceSettings& store, std::size_t replicas) {
   if (!store.stale_because.empty()) risks["stale_reads"] = store.stale_because;
   if (!store.stale_because.empty() && !store.reads_own_writes)
     risks["missed_own_writes"] = store.stale_because;
+  if (!store.inverted_because.empty()) risks["inverted_reads"] = store.inverted_because;
   if (!store.lost_because.empty()) risks["lost_writes"] = store.lost_because;
   if (!store.split_because.empty()) risks["split_brain"] = store.split_because;
   return risks;

@@ -153,6 +153,7 @@ Json measured_class(const Run& run, std::size_t service,
       StalenessTally& into = cut ? during : otherwise;
       into.reads += tallies[i].staleness.reads;
       into.stale += tallies[i].staleness.stale;
+      into.inverted += tallies[i].staleness.inverted;
       if (cut) continue;
       latencies.add(tallies[i].all.latencies);
       for (const auto& [kind, tally] : tallies[i].kinds) {
@@ -164,6 +165,7 @@ Json measured_class(const Run& run, std::size_t service,
   evidence.reads_served = counts.least_served(false);
   evidence.writes_served = counts.least_served(true);
   evidence.stale_fraction_otherwise = otherwise.fraction().value_or(0);
+  evidence.inverted_reads_otherwise = otherwise.inverted;
   evidence.median_latency_otherwise = summarise(latencies).p50;
   evidence.nearest_region_round_trip = nearest_region_round_trip(run);
   if (!of_writes.empty() && spans_regions(run, service)) {
@@ -189,7 +191,7 @@ Json measured_class(const Run& run, std::size_t service,
   Json json = {{"partition", or_null(measured.partition)},
                {"else", or_null(measured.otherwise)},
                {"worst_region_availability", or_null(counts.worst_region_availability())},
-               {"stale_fraction_during", during.fraction().value_or(0)},
+               {"stale_fraction_during", or_null(during.fraction())},
                {"stale_fraction_otherwise", or_null(otherwise.fraction())},
                {"median_latency_otherwise", evidence.median_latency_otherwise},
                {"linearizable", evidence.linearizable},

@@ -317,6 +317,9 @@ class Analyst {
         figures["kinds"][std::string(name_of(kind))]["goodput"] =
             static_cast<double>(tallies[i].answers_by_kind[kind]) / length_until(end, i);
       }
+      if (store && run_.recorder().losses(*store).is_untracked &&
+          tallies.back().rolled_back_writes == 0)
+        figures["rolled_back_writes"] = figures["discarded_writes"] = nullptr;
       understated[phase_name(i)] = understated_percentiles(figures);
       if (!connection.connects()) continue;
       figures["connections"] =
@@ -366,6 +369,8 @@ class Analyst {
   }
 
   void add_stale_read(const ReadStaleness& read) {
+    if (read.inverted)
+      return for_each_tally_of(read.read, [](PhaseTally& tally) { ++tally.staleness.inverted; });
     stale_.resize(history_.operations.size());
     stale_[read.read] = true;
     const Operation& operation = history_.operations[read.read];
@@ -488,13 +493,16 @@ class Analyst {
     for (auto& [side, of_side] : tally.sides) json["sides"][side] = to_json(of_side);
     json["degraded_fraction"] = or_null(tally.all.by_operation(tally.all.degraded));
     const StalenessTally& staleness = tally.staleness;
-    json["stale_reads"] = staleness.stale;
+    const auto if_checked = [&](auto value) { return staleness.reads > 0 ? Json(value) : Json(); };
+    json["stale_reads"] = if_checked(staleness.stale);
     json["stale_fraction"] = or_null(staleness.fraction());
+    json["inverted_reads"] = if_checked(staleness.inverted);
     const double stale = std::max(1.0, static_cast<double>(staleness.stale));
-    json["staleness"] = {{"time_mean", staleness.time_total / stale},
-                         {"time_max", staleness.time_max},
-                         {"versions_mean", static_cast<double>(staleness.versions_total) / stale},
-                         {"versions_max", staleness.versions_max}};
+    json["staleness"] = {
+        {"time_mean", if_checked(staleness.time_total / stale)},
+        {"time_max", if_checked(staleness.time_max)},
+        {"versions_mean", if_checked(static_cast<double>(staleness.versions_total) / stale)},
+        {"versions_max", if_checked(staleness.versions_max)}};
     Json& missed = json["missed_own_writes"];
     if (tally.read_backs > 0)
       missed = static_cast<double>(tally.missed_own_writes) / static_cast<double>(tally.read_backs);

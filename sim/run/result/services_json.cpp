@@ -94,6 +94,7 @@ class ServiceAnalyst {
     if (const std::size_t peak = peak_nodes(service, settings); peak > 0) json["peak_nodes"] = peak;
     if (!settings.part_of.empty()) json["part_of"] = settings.part_of;
     if (settings.embedded) json["embedded"] = true;
+    if (!settings.model->answers() && !settings.model->consumes()) json["controller"] = true;
     json["upstream"] = Json::array();
     for (const std::uint32_t behind : scenario_.services[index].upstreams) {
       json["upstream"].push_back(scenario_.services[behind].name);
@@ -136,7 +137,13 @@ class ServiceAnalyst {
     json["calls"] = load_.call_rates(index);
     json["convergence"] = convergence(index);
     const Losses& losses = run_.recorder().losses(index);
-    if (losses.is_untracked && has_replicas(index)) json["writes_untracked"] = true;
+    if (losses.is_untracked && has_replicas(index)) {
+      json["writes_untracked"] = true;
+      for (Json& phase : json["phases"]) {
+        for (const char* key : {"lost_writes", "rolled_back_writes", "discarded_writes"})
+          phase[key] = nullptr;
+      }
+    }
     for (const auto& [key, count] :
          {std::pair("stranded_writes", losses.stranded),
           std::pair("unacknowledged_writes_applied", losses.applied_unacknowledged),
@@ -366,7 +373,7 @@ class ServiceAnalyst {
   static Json understated_quantiles(const ServiceTally& tally) {
     Json names = Json::array();
     for (const Ratio& ratio : tally.figures->ratios()) {
-      if (ratio.quantile && tally.understates(ratio)) names.push_back(std::string(ratio.figure));
+      if (tally.understates(ratio)) names.push_back(std::string(ratio.figure));
     }
     return names;
   }

@@ -39,6 +39,7 @@ class SuspectList {
 
 struct ReplayedKey {
   VersionCounter versions;
+  Version latest;                    ///< Of the established versions, its write began last.
   OperationId updated_nil = nobody;  ///< as LiveVersion::updated
 };
 
@@ -192,12 +193,16 @@ class AnomalyFinder {
   }
 
   void judge(OperationId id, const Operation& read, const ReplayedKey& key, const Version& basis) {
+    if (!definitely_older(basis, key.latest)) return;
     const VersionCounter::Newer newer = key.versions.newer_than(basis.established);
-    if (newer.count == 0) return;
+    if (newer.count == 0) {
+      stale_.offer({id, basis.evidence, key.latest.write, key.latest.evidence});
+      return on_stale_({.read = id, .inverted = true});
+    }
     const ReadStaleness stale{id, newer.count, read.invoked - newer.since};
     found_.staleness.versions = std::max(found_.staleness.versions.value_or(0), stale.versions);
     found_.staleness.within = std::max(found_.staleness.within.value_or(Duration{0}), stale.behind);
-    stale_.offer({id, basis.evidence, newer.write, newer.evidence});
+    stale_.offer({id, basis.evidence, newer.write});
     on_stale_(stale);
   }
 
@@ -219,10 +224,14 @@ class AnomalyFinder {
     const auto key = keys_.find(answer.key);
     const bool was_written = key != keys_.end() && live.key == &key->second;
     if (!was_written || live.failed) impossible_.offer({answer.operation});
-    if (!was_written || live.version.established != endless) return;
+    if (!was_written) return;
+    if (answer.operation == live.version.write)
+      live.key->versions.acknowledge(live.version, answer.at.at);
+    if (live.version.established != endless) return;
     live.version.established = answer.at;
     live.version.evidence = answer.operation;
-    live.key->versions.establish(live.version, live.watched);
+    if (live.watched) live.key->versions.watch(answer.at);
+    if (live.key->latest.called < live.version.called) live.key->latest = live.version;
   }
 
   const RunHistory& history_;

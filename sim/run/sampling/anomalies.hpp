@@ -25,7 +25,7 @@ struct Anomalies {
 };
 
 /// Of the operations of `workloads`, whose writes must write their own id + 1. `on_stale` is called
-/// in order of invocation.
+/// for stale and for inverted reads, in order of invocation.
 Anomalies find_anomalies(const RunHistory& history, std::span<const std::uint16_t> workloads,
                          std::size_t max_suspects,
                          const std::function<void(const ReadStaleness&)>& on_stale);

@@ -4,8 +4,8 @@
 
 namespace faultline {
 
-void VersionCounter::establish(const Version& version, bool watched) {
-  const Newer first{0, version.established.at, version.write, version.evidence};
+void VersionCounter::acknowledge(const Version& version, Time at) {
+  const Newer first{0, at, version.write};
   if (all_.count == 0) all_ = first;
   ++all_.count;
   const std::size_t older = marks_before(version.called);
@@ -13,9 +13,11 @@ void VersionCounter::establish(const Version& version, bool watched) {
   for (std::size_t node = older + 1; node <= marks_.size(); node += node & (~node + 1)) {
     ++marks_[node - 1].sum;
   }
-  if (!watched) return;
-  if (marks_.empty() || marks_.back().established != version.established) {
-    return append({version.established, {}, 1, 0}, all_.count);
+}
+
+void VersionCounter::watch(Moment established) {
+  if (marks_.empty() || marks_.back().established != established) {
+    return append({established, {}, 1, 0}, all_.count);
   }
   if (marks_.back().watchers++ == 0) --released_;
 }

@@ -1,6 +1,6 @@
-// Counts, while time passes, how many versions of one key are definitely newer than an earlier one
-// (see check/consistency/versions.hpp). It remembers only the versions that will still be asked
-// for.
+// Counts, while time passes, how many acknowledged versions of one key are definitely newer than an
+// earlier one (see check/consistency/versions.hpp). It remembers only the versions that will still
+// be asked for.
 #pragma once
 
 #include <cstdint>
@@ -14,14 +14,14 @@ class VersionCounter {
  public:
   struct Newer {
     std::uint32_t count = 0;
-    Time since{};                   ///< when the first of them was established
-    OperationId write = nobody;     ///< of that first one
-    OperationId evidence = nobody;  ///< see Version
+    Time since{};                ///< when the first of them was acknowledged
+    OperationId write = nobody;  ///< of that first one
   };
 
-  /// Versions come in order of their establishment. `watched`: newer_than() will be asked about it,
-  /// until it is released. O(log n) on average, as are the others.
-  void establish(const Version& version, bool watched);
+  /// Calls of these two come in order of time. O(log n) on average, as are the others.
+  void acknowledge(const Version& version, Time at);
+  /// newer_than() will be asked about a version that was established now, until it is released.
+  void watch(Moment established);
   /// `established`: of a watched version, or `beginning` for nil.
   Newer newer_than(Moment established) const;
   void release(Moment established);

@@ -211,6 +211,7 @@ void settle(Reading& reading, ServiceSettings& service, const std::string& point
   Settlement settlement = ask_model(reading, service);
   service.notes.insert(service.notes.end(), settlement.notes.begin(), settlement.notes.end());
   service.stale_because = settlement.stale_because;
+  service.inverted_because = settlement.inverted_because;
   service.lost_because = settlement.lost_because;
   service.isolation = settlement.isolation;
   service.discarded_because = settlement.discarded_because;

@@ -17,16 +17,18 @@ ReadStaleness count_staleness(const History& history, OperationId id) {
   ReadStaleness result{id, 0, {}};
   for (const Operation& write : history.operations) {
     if (!write.writes() || write.key != read.key) continue;
-    const Time since = proven(history, read.key, write.written);
-    if (since > read.invoked) continue;
+    if (proven(history, read.key, write.written) > read.invoked) continue;
     bool newer = proven_older(history, read.key, read.observed, write.written);
     for (const Value sibling : history.siblings(read)) {
       newer = newer && proven_older(history, read.key, sibling, write.written);
     }
     if (!newer) continue;
+    result.inverted = true;
+    if (write.outcome != Outcome::ok || write.completed > read.invoked) continue;
     ++result.versions;
-    result.behind = std::max(result.behind, read.invoked - since);
+    result.behind = std::max(result.behind, read.invoked - write.completed);
   }
+  result.inverted &= !result.stale();
   return result;
 }
 
@@ -71,14 +73,24 @@ TEST_CASE("staleness of one read") {
     history.read(2, 30, 60, 70);
     CHECK_FALSE(last_of(history).stale());
   }
-  SUBCASE("a write that timed out is missed once somebody has seen it") {
+  SUBCASE("missing a write that timed out, once somebody has seen it, is an inversion") {
     history.timed_out_write(3, 40, 60, 1000);
     history.read(2, 30, 70, 80);
     CHECK_FALSE(last_of(history).stale());
     history.read(2, 40, 90, 100);
     history.read(2, 30, 120, 130);
-    CHECK(last_of(history).versions == 1);
-    CHECK(last_of(history).behind == Duration{120 - 100});
+    CHECK_FALSE(last_of(history).stale());
+    CHECK(last_of(history).inverted);
+  }
+  SUBCASE("a write that was read early makes reads stale only from its acknowledgement on") {
+    history.write(3, 40, 60, 200);
+    history.read(2, 40, 70, 80);
+    history.read(2, 30, 90, 100);
+    CHECK(last_of(history).inverted);
+    CHECK_FALSE(last_of(history).stale());
+    history.read(2, 30, 210, 220);
+    CHECK_FALSE(last_of(history).inverted);
+    CHECK(last_of(history).behind == Duration{210 - 200});
   }
   SUBCASE("of siblings the newest counts") {
     history.read_all(2, {10, 30}, 60, 70);
@@ -111,7 +123,7 @@ TEST_CASE("an atomic register has no stale reads") {
   Dice dice(21);
   for (int number = 0; number < 2'000; ++number) {
     for (const auto& each : measure_staleness(register_history(dice, 40, 5))) {
-      REQUIRE_FALSE(each.stale());
+      REQUIRE_FALSE(each.violates_linearizability());
     }
   }
 }
@@ -126,6 +138,7 @@ TEST_CASE("staleness is what one counts read by read") {
       const ReadStaleness expected = count_staleness(history, result.read);
       REQUIRE(result.versions == expected.versions);
       REQUIRE(result.behind == expected.behind);
+      REQUIRE(result.inverted == expected.inverted);
       stale += result.stale() ? 1U : 0U;
     }
   }

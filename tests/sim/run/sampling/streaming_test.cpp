@@ -136,14 +136,15 @@ TEST_CASE("scans find exactly the stale reads of a history in memory") {
     MixedDice dice(seed);
     const std::size_t keys = 1 + seed % 3 * 4;
     const History history = random_history(dice, keys);
-    std::vector<std::tuple<OperationId, std::uint32_t, Duration>> expected;
+    std::vector<std::tuple<OperationId, std::uint32_t, Duration, bool>> expected;
     for (const ReadStaleness& read : measure_staleness(history)) {
-      if (read.stale()) expected.emplace_back(read.read, read.versions, read.behind);
+      if (read.violates_linearizability())
+        expected.emplace_back(read.read, read.versions, read.behind, read.inverted);
     }
 
     decltype(expected) found;
     find_anomalies(RunHistory(history, 50), everybody, 16, [&](const ReadStaleness& read) {
-      found.emplace_back(read.read, read.versions, read.behind);
+      found.emplace_back(read.read, read.versions, read.behind, read.inverted);
     });
     CHECK(found == expected);
     stale_reads += expected.size();
