@@ -146,7 +146,8 @@ Recorder::Route& Recorder::route_of(std::uint32_t service, const EventKind& kind
                                            !tally->figures->tell_regions()};
     }
   } else if (at >= phases_.back().to && is_duration(kind)) {
-    count_unfinished(place.service, {at - Duration(static_cast<Duration::rep>(number)), &kind}, at);
+    count_unfinished(place.service, {at - Duration(static_cast<Duration::rep>(number)), &kind}, at,
+                     false);
   }
   charted_[place.service].count(kind, number);
   if (kind.reason != nullptr) reason_log_.add(place.service, *kind.reason, at, node, number);
@@ -405,15 +406,16 @@ void Recorder::stop(std::vector<Phase> phases) {
   workload_connections_.keep_phases(phases_.size());
 }
 
-/// It counts in the quantiles of every phase since it began.
-void Recorder::count_unfinished(std::size_t service, const MonitorReport::Event& work, Time now) {
+/// It counts in the means and quantiles of every phase since it began.
+void Recorder::count_unfinished(std::size_t service, const MonitorReport::Event& work, Time now,
+                                bool still_waits) {
   std::vector<ServiceTally>& tallies = tallies_[service];
   const std::size_t position = figures_[service].position(*work.kind);
   if (work.at >= phases_.back().to || position == figures_[service].kinds().size() ||
       !tallies.back().histograms[position])
     return;
   for (std::size_t phase = nearest_phase(work.at); phase < tallies.size(); ++phase) {
-    tallies[phase].add_unfinished(position, now - work.at, work.number);
+    tallies[phase].add_unfinished(position, now - work.at, work.number, still_waits);
   }
 }
 
@@ -424,7 +426,7 @@ void Recorder::finish() {
     reports_.push_back(monitor != nullptr ? monitor->finish() : MonitorReport{});
     if (stopped_) reports_.back() = {{}, std::move(reports_.back().checks), {}, {}};
     for (const MonitorReport::Event& work : reports_.back().unfinished) {
-      count_unfinished(i, work, simulation_.queue().now());
+      count_unfinished(i, work, simulation_.queue().now(), true);
     }
     for (const MonitorReport::Event& event : reports_.back().events) {
       std::size_t phase = nearest_phase(event.at);

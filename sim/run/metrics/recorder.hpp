@@ -159,7 +159,8 @@ class Recorder : public Observer {
   void sample_monitor(std::size_t service, Time interval);
   void sample_hosts();
   std::size_t nearest_phase(Time at) const;
-  void count_unfinished(std::size_t service, const MonitorReport::Event& work, Time now);
+  void count_unfinished(std::size_t service, const MonitorReport::Event& work, Time now,
+                        bool still_waits);
   void count_lost_write(std::size_t service, const LostWrite& lost);
   void enter_phase(std::size_t phase);
   void start_lag_samplers();

@@ -73,10 +73,13 @@ void LagTally::add(const LagTally& other) {
   max = std::max(max, other.max);
 }
 
-void EventTally::add_unfinished(std::size_t position, Duration so_far, std::uint64_t pieces) {
+void EventTally::add_unfinished(std::size_t position, Duration so_far, std::uint64_t pieces,
+                                bool still_waits) {
   Unfinished& work = unfinished[position];
   work.pieces += pieces;
-  work.seconds += seconds(so_far) * static_cast<double>(pieces);
+  const double sum = seconds(so_far) * static_cast<double>(pieces);
+  work.seconds += sum;
+  if (still_waits) work.waiting_seconds += sum;
   for (; pieces > 0; --pieces) work.ages.add(static_cast<std::uint64_t>(so_far.count()));
 }
 
@@ -85,7 +88,7 @@ bool EventTally::understates(const Ratio& metric) const {
   const auto work = unfinished.find(position);
   if (work == unfinished.end()) return false;
   if (!metric.quantile)  // A few records are in flight at the end of any run.
-    return work->second.seconds > 0.05 * in_base_unit(*metric.of.front(), counts[position]);
+    return work->second.waiting_seconds > 0.1 * in_base_unit(*metric.of.front(), counts[position]);
   const LogHistogram& ages = work->second.ages;
   const auto pieces = static_cast<double>(work->second.pieces);
   const double all = static_cast<double>(samples[position]) + pieces;

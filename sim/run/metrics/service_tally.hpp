@@ -52,6 +52,8 @@ struct EventTally {
     LogHistogram ages;
     std::uint64_t pieces = 0;
     double seconds = 0;  ///< This is the sum of the ages.
+    double waiting_seconds =
+        0;  ///< This part of it is of work that did not finish in `settle` either.
   };
   std::map<std::size_t, Unfinished> unfinished;  ///< by position of the kind
 
@@ -66,7 +68,8 @@ struct EventTally {
   std::uint64_t count(const EventKind& kind) const { return counts.at(figures->position(kind)); }
   /// One of figures->ratios(); none if nothing has happened of which it could be a share.
   std::optional<double> ratio(std::string_view figure) const;
-  void add_unfinished(std::size_t position, Duration so_far, std::uint64_t pieces);
+  void add_unfinished(std::size_t position, Duration so_far, std::uint64_t pieces,
+                      bool still_waits);
   /// Whether the metric depends on how long unfinished work will take, and so is a lower bound.
   bool understates(const Ratio& metric) const;
   void add(const EventTally& other);

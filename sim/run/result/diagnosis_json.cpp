@@ -453,7 +453,8 @@ class DiagnosisWriter {
     for (const Phase& phase : run_.phases()) {
       if (phase.to <= episode.from() || phase.from > episode.to()) continue;
       const Json& metrics = result.at("workloads").at(name(episode.of)).at("phases").at(phase.name);
-      behind = std::max(behind, metrics.at("staleness").at("time_max").get<double>());
+      if (const Json& age = metrics.at("staleness").at("time_max"); !age.is_null())
+        behind = std::max(behind, age.get<double>());
     }
     Json json = stale_source(source, episode.trigger);
     json.update({{"behind", behind},

@@ -256,8 +256,10 @@ class Unfinished(Case):
 
     def test_only_percentiles_with_too_small_a_tail_are_marked(self):
         self.assertEqual(self.marked(self.failing(0)), [])
-        self.assertEqual(self.marked(self.failing(0.003)), ["end_to_end_max"])
-        self.assertEqual(self.marked(self.failing(0.1)), ["end_to_end_p99", "end_to_end_max"])
+        # A few records that wait for 20 s outweigh the 100 ms of all others.
+        self.assertEqual(self.marked(self.failing(0.003)), ["end_to_end_mean", "end_to_end_max"])
+        self.assertEqual(self.marked(self.failing(0.1)),
+                         ["end_to_end_mean", "end_to_end_p99", "end_to_end_max"])
         self.assertIn("end_to_end_p50", self.marked(self.failing(0.6)))
 
     def test_records_in_progress_mark_nothing(self):

@@ -71,7 +71,8 @@ TEST_CASE("results are half a period and a run old, and cores are held only duri
   CHECK(run["runs"] == 4);
   CHECK(run["results"] == 4 * 50);
   CHECK(run["run_duration"] == close_to(3, 0.01));
-  CHECK(run["freshness_mean"] == close_to(10.0 / 2 + 3, 0.01));
+  // The records of the last 5 s wait for the run at 50 s.
+  CHECK(run["freshness_mean"] == close_to((40 * (10.0 / 2 + 3) + 5 * (7.5 + 3)) / 45, 0.01));
   CHECK(run["cores_held"] == close_to(12 * 3.0 / 10, 0.01));
   CHECK(run.holds("key_order"));
   CHECK_FALSE(run.finds("lag"));
@@ -79,17 +80,17 @@ TEST_CASE("results are half a period and a run old, and cores are held only duri
 
 TEST_CASE("a crash repeats a node's tasks, or the whole run if the node is the driver") {
   // The run of 10 s has 6 tasks of 2 s from 11 s on. They start again at 12 s, or at 13 s after
-  // another start-up.
+  // another start-up. The remaining records are visible at 23 s.
   Json scenario = batch(R"({"duration": "19s", "services": {"job": {"task_overhead": "2s"}},
                             "faults": [{"at": "12s", "crash": "job/1"}]})");
   const JobRun executor(scenario);
   CHECK(executor["retried_tasks"] == 2);
-  CHECK(executor["freshness_mean"] == close_to(5 + 4, 0.01));
+  CHECK(executor["freshness_mean"] == close_to((10 * (5 + 4) + 9 * (23 - 14.5)) / 19, 0.01));
   CHECK(executor.applied() == 1900);
   // The new driver waits 2 s for the missing node, and takes the records up to 14 s.
   scenario["faults"][0]["crash"] = "job/0";
   const JobRun driver(scenario);
-  CHECK(driver["freshness_mean"] == close_to(7 + 3, 0.01));
+  CHECK(driver["freshness_mean"] == close_to((14 * (7 + 3) + 5 * (23 - 16.5)) / 19, 0.01));
   CHECK(driver.applied() == 1900);
   CHECK(driver.holds("exactly_once"));
 }
