@@ -52,6 +52,12 @@ struct ServiceSettings {
   bool reads_own_writes = false;
   bool keeps_siblings = false;
   std::string discarded_because{};
+  /// The settings that a change brings.
+  struct Later {
+    Time at{};
+    std::shared_ptr<const ServiceSettings> settings;
+  };
+  std::vector<Later> later{};  ///< They ascend in time.
 
   bool is_cluster() const { return !cluster_hosts.empty(); }
   /// The name under which the scenario knows it.

@@ -6,6 +6,7 @@
 
 #include "sim/model/leader_events.hpp"
 #include "sim/run/diagnosis/reigns.hpp"
+#include "sim/run/diagnosis/settings_in_force.hpp"
 #include "sim/scenario/fault/stamping_clients.hpp"
 #include "sim/scenario/schema/parameter_roles.hpp"
 
@@ -88,8 +89,8 @@ bool commits_asynchronously(const ServiceSettings& store) {
          store.parameter("log_flush_interval") != ParameterValue();
 }
 
-std::string why_it_forgets(const Scenario& scenario, OwnerId service) {
-  const ServiceSettings& store = scenario.services[service];
+std::string why_it_forgets(const Scenario& scenario, OwnerId service, Time at) {
+  const ServiceSettings& store = *settings_until(scenario.services[service], at).back();
   const bool in_memory = is_set_to(store, "durability", "memory");
   const bool syncs = is_set_to(store, "durability", "fsync") &&
                      std::ranges::none_of(scenario.faults, [](const FaultSettings& fault) {
@@ -136,7 +137,10 @@ void explain_losses(const Run& run, Diagnosis& diagnosis) {
     if (writes.empty()) continue;
     const Reigns reigns(run, service);
     if (reigns.overlap({Time{}, never})) diagnosis.split_brain.push_back(service);
-    const std::string forgets = why_it_forgets(run.scenario(), service);
+    const LostWrite& typical = writes[writes.size() / 2];
+    const Time at =
+        typical.write == nobody ? never : run.history().operations[typical.write].completed;
+    const std::string forgets = why_it_forgets(run.scenario(), service, at);
     const bool wrong_clock = has_wrong_clock(run.scenario(), service);
     std::map<std::optional<LossKind>, std::size_t> counts;
     for (const LostWrite& lost : writes) {
@@ -162,13 +166,16 @@ void explain_losses(const Run& run, Diagnosis& diagnosis) {
     const auto cause =
         std::ranges::max_element(counts, {}, [](const auto& each) { return each.second; })->first;
     if (!cause) continue;
-    const ServiceSettings& store = run.scenario().services[service];
-    std::string because = cause >= LossKind::leader_restart ? forgets : store.lost_because;
+    const auto reason = [&](std::string ServiceSettings::*which) {
+      return settings_behind(run.scenario().services[service], which, at).*which;
+    };
+    std::string because =
+        cause >= LossKind::leader_restart ? forgets : reason(&ServiceSettings::lost_because);
     if (cause == LossKind::failover && 2 * discarded_entries(run, service) > writes.size())
-      because = store.discarded_because;
-    if (cause == LossKind::deposed_leader && !store.split_because.empty())
-      because = store.split_because;
-    if (cause == LossKind::deposed_leader && follows_a_change(run, writes[writes.size() / 2]))
+      because = reason(&ServiceSettings::discarded_because);
+    if (cause == LossKind::deposed_leader && !reason(&ServiceSettings::split_because).empty())
+      because = reason(&ServiceSettings::split_because);
+    if (cause == LossKind::deposed_leader && follows_a_change(run, typical))
       because = "a planned failover does not stop the old leader at once";
     diagnosis.losses.push_back(
         {service, *cause,

@@ -5,8 +5,8 @@
 
 namespace faultline {
 
-/// Why a node of the service loses data in a crash; empty if none does.
-std::string why_it_forgets(const Scenario& scenario, OwnerId service);
+/// Why a node of the service loses data in a crash, with the settings at `at`; empty if none does.
+std::string why_it_forgets(const Scenario& scenario, OwnerId service, Time at = {});
 
 /// On a host of the service, at any time.
 bool has_wrong_clock(const Scenario& scenario, OwnerId service);

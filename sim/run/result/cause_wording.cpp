@@ -10,6 +10,7 @@
 
 #include "sim/components/rpc/library/settings.hpp"
 #include "sim/run/diagnosis/reigns.hpp"
+#include "sim/run/diagnosis/settings_in_force.hpp"
 #include "sim/run/metrics/tcp_obstacles.hpp"
 #include "sim/run/result/architecture.hpp"
 #include "sim/scenario/presets/preset_wording.hpp"
@@ -185,8 +186,10 @@ std::string CauseWording::event(const ReasonLog::Entry& change) const {
   return text;
 }
 
-std::string CauseWording::why_stale(const StaleSource& source, const Trigger& trigger) const {
-  const ServiceSettings& store = scenario_.services[source.keeper];
+std::string CauseWording::why_stale(const StaleSource& source, const Trigger& trigger,
+                                    Time at) const {
+  const ServiceSettings& store =
+      settings_behind(scenario_.services[source.keeper], &ServiceSettings::stale_because, at);
   if (!source.blames_replicas()) return "";
   const auto slows_disks = [&](const FaultSpan& each) {
     const auto* disk = std::get_if<DiskFault>(&scenario_.faults[each.fault].fault);

@@ -21,7 +21,7 @@ class CauseWording {
   std::string blockage(const Blockage& of) const;
   std::string amplifier(const Amplifier& of) const;
   std::string event(const ReasonLog::Entry& change) const;
-  std::string why_stale(const StaleSource& source, const Trigger& trigger) const;
+  std::string why_stale(const StaleSource& source, const Trigger& trigger, Time at) const;
   /// The workload or service that made the attempt.
   OwnerId caller(const Episode& of, const BlockedAttempt& attempt) const;
   /// The largest cause that is due to a real client library, if such causes explain a fifth of the

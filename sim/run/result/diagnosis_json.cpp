@@ -131,14 +131,14 @@ class DiagnosisWriter {
             {"verdict", of.verdict ? delay(*of.verdict) : Json()}};
   }
 
-  Json stale_source(const StaleSource& source, const Trigger& trigger = {}) const {
+  Json stale_source(const StaleSource& source, const Trigger& trigger = {}, Time at = never) const {
     return {{"of", name(source.service)},
             {"source", written_name(source.kind)},
             {"node", source.node == no_endpoint ? Json(nullptr)
                                                 : Json(run_.world().endpoint(source.node).name())},
             {"filled_from", source.filled_stale ? Json(name(source.keeper)) : Json(nullptr)},
             {"share", source.share},
-            {"because", words_.why_stale(source, trigger)}};
+            {"because", words_.why_stale(source, trigger, at)}};
   }
 
  private:
@@ -456,7 +456,8 @@ class DiagnosisWriter {
       if (const Json& age = metrics.at("staleness").at("time_max"); !age.is_null())
         behind = std::max(behind, age.get<double>());
     }
-    Json json = stale_source(source, episode.trigger);
+    Json json =
+        stale_source(source, episode.trigger, episode.from() + (episode.to() - episode.from()) / 2);
     json.update({{"behind", behind},
                  {"unacknowledged", source.unacknowledged},
                  {"lag", or_null(source.lag)},

@@ -2,20 +2,29 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <map>
 
 #include <fmt/format.h>
 
+#include "sim/check/isolation/isolation_checks.hpp"
 #include "sim/run/diagnosis/loss_cause.hpp"
+#include "sim/run/diagnosis/settings_in_force.hpp"
 #include "sim/scenario/presets/preset_wording.hpp"
+#include "sim/scenario/reader/reading.hpp"
 #include "sim/scenario/schema/parameter_roles.hpp"
 
 namespace faultline {
 namespace {
 
 /// Whether neither `acks` nor `write_quorum` makes a write wait for a second node.
-bool acknowledges_alone(const Json& settings) {
-  const Json quorum = settings.value("write_quorum", Json(1));
-  return settings.value("acks", Json(0)) == 0 &&
+bool acknowledges_alone(const ServiceSettings& store) {
+  const auto setting = [&](const char* name, int otherwise) {
+    const bool has_it = store.model->parameters().find(name) != nullptr &&
+                        store.parameter(name) != ParameterValue();
+    return has_it ? to_json(store.parameter(name)) : Json(otherwise);
+  };
+  const Json quorum = setting("write_quorum", 1);
+  return setting("acks", 0) == 0 &&
          (quorum == 1 || quorum == "ONE" || quorum == "LOCAL_ONE" || quorum == "ANY");
 }
 
@@ -116,29 +125,46 @@ std::string why_not_guaranteed(const Scenario& scenario, OwnerId store, const Cl
                                               : "");
 }
 
-/// Claims are those of the settings at the start.
-bool changes_settings(const Scenario& scenario, OwnerId store) {
-  return std::ranges::any_of(scenario.faults, [&](const FaultSettings& each) {
-    const auto* change = std::get_if<Change>(&each.fault);
-    return change != nullptr && std::ranges::any_of(change->steps, [&](const Change::Step& step) {
-             return step.service == store && (step.rollout || !step.live.empty());
-           });
-  });
+/// The checks cover the whole run, so it promises only what its weakest level does. Anomalies and
+/// aborts have the reasons of all its levels.
+Json isolation_of(const ServiceSettings& store) {
+  const auto strength = [](const ServiceSettings* each) {
+    std::size_t level = 0;
+    while (level < isolation_level_count &&
+           check_name_of(static_cast<IsolationLevel>(level)) != each->isolation.at("promises"))
+      ++level;
+    return level;
+  };
+  const auto all = settings_until(store);
+  std::map<std::string, std::string> facts = std::ranges::min(all, {}, strength)->isolation;
+  for (const ServiceSettings* each : all) {
+    for (const auto& [key, reason] : each->isolation) {
+      if (key.ends_with("_because") && facts[key].find(reason) == std::string::npos)
+        facts[key] += (facts[key].empty() ? "" : "; ") + reason;
+    }
+  }
+  return facts;
 }
 
 }  // namespace
 
 void add_waits(Json& json, const ServiceSettings& store) {
-  if (store.writes_wait_for.empty()) return;
+  const auto differs = [&](const ServiceSettings* each) {
+    return each->reads_wait_for != store.reads_wait_for ||
+           each->writes_wait_for != store.writes_wait_for;
+  };
+  if (store.writes_wait_for.empty() || std::ranges::any_of(settings_until(store), differs)) return;
   if (!store.reads_wait_for.empty()) json["waits_for"]["get"] = store.reads_wait_for;
   const bool syncs = is_set_to(store, "durability", "fsync") && !commits_asynchronously(store);
   json["waits_for"]["put"] = store.writes_wait_for + (syncs ? " and an fsync" : "");
 }
 
 void add_record_risks(Json& json, const ServiceSettings& service) {
-  if (is_set_to(service, "durability", "memory")) json["record_loss_risk"] = only_in_memory;
-  if (!service.lost_because.empty()) json["record_loss_risk"] = service.lost_because;
-  add_losing_faults(json, service);
+  for (const ServiceSettings* each : settings_until(service)) {
+    if (is_set_to(*each, "durability", "memory")) json["record_loss_risk"] = only_in_memory;
+    if (!each->lost_because.empty()) json["record_loss_risk"] = each->lost_because;
+    add_losing_faults(json, *each);
+  }
 }
 
 void add_guarantees(Json& json, const Run& run, OwnerId service) {
@@ -146,16 +172,19 @@ void add_guarantees(Json& json, const Run& run, OwnerId service) {
   const ServiceSettings& store = scenario.services[service];
   const Claims claims = run.services()[service]->claims();
   const std::size_t replicas = run.services()[service]->replica_nodes(0).size();
-  Json risks = risks_of(store, replicas);
-  const Json& written = scenario.as_run["services"];
-  const bool waits_for_nobody = !store.lost_because.empty() && written.contains(store.name) &&
-                                acknowledges_alone(written[store.name]);
-  if (store.nodes_each() > 1 && risks.contains("lost_writes") &&
-      (replicas == 1 || waits_for_nobody))
-    risks["unreplicated_writes"] = risks.value("lost_writes", "");
+  Json risks = Json::object();
+  for (const ServiceSettings* each : settings_until(store)) {
+    Json own = risks_of(*each, replicas);
+    const bool waits_for_nobody =
+        !each->lost_because.empty() && store.part_of.empty() && acknowledges_alone(*each);
+    if (store.nodes_each() > 1 && own.contains("lost_writes") &&
+        (replicas == 1 || waits_for_nobody))
+      own["unreplicated_writes"] = own.value("lost_writes", "");
+    risks.update(own);
+    add_losing_faults(json, *each);
+  }
   json["risks"] = risks;
-  add_losing_faults(json, store);
-  if (!store.isolation.empty()) json["isolation"] = store.isolation;
+  if (!store.isolation.empty()) json["isolation"] = isolation_of(store);
   if (store.keeps_siblings) json["keeps_siblings"] = true;
   if (store.model->data_kind(store.parameters.get()) != DataKind::registers) return;
   if (const std::string why = why_not_guaranteed(scenario, service, claims); !why.empty()) {
@@ -163,7 +192,7 @@ void add_guarantees(Json& json, const Run& run, OwnerId service) {
     return;
   }
   if (claims.is_proven && why_it_forgets(scenario, service).empty() && risks.empty() &&
-      !has_wrong_clock(scenario, service) && !changes_settings(scenario, service)) {
+      !has_wrong_clock(scenario, service) && store.later.empty()) {
     json["guaranteed"] = "linearizable";
     add_conditions(json, store, replicas);
   }

@@ -12,7 +12,8 @@ void add_guarantees(Json& json, const Run& run, OwnerId service);
 /// Adds what can lose the acknowledged data of a service that is no store, such as a broker.
 void add_record_risks(Json& json, const ServiceSettings& service);
 
-/// Adds "waits_for": whom reads and writes wait for, if the model says so.
+/// Adds "waits_for": whom reads and writes wait for, if the model says so and no change alters
+/// that.
 void add_waits(Json& json, const ServiceSettings& store);
 
 }  // namespace faultline

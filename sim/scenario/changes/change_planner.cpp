@@ -147,6 +147,9 @@ class ChangePlanner {
     if (reading_.clean()) add_fault();
     for (const Change::Step& each : change_.steps) {
       if (each.reshard_to) rollouts_[each.service].set_shards(*each.reshard_to);
+      if (each.rollout || !each.live.empty())
+        scenario_.services[each.service].later.push_back(
+            {draft.at, {state_, &state_->services[each.service]}});
     }
     return reading_.clean();
   }
