@@ -175,6 +175,14 @@ Page page_of_comparison(const ComparedRuns& runs, const std::vector<PageSetup>& 
   const Names names = short_names(runs);
   Page page{"", setups[0], answer.findings};
   std::erase_if(page.setup.phrases, std::not_fn(is_shared));
+  // One option may strike another node on each side.
+  summary::Keyed<Names> struck;
+  for (std::size_t i = 0; i < runs.size(); ++i) {
+    for (const std::string& each : setups[i].faults) struck[each].push_back(names[i]);
+  }
+  for (const auto& [fault, sides] : struck) {
+    if (!is_shared(fault)) page.setup.phrases.push_back(fault + " in " + wording::listed(sides));
+  }
   page.tables = {{"outcome", "", names, "", answer.table}};
   for (const Finding& each : page.findings) {
     if (each.id == "part" && each.is_detail) page.remarks.push_back(each.harm);
@@ -204,7 +212,8 @@ Page page_of_comparison(const ComparedRuns& runs, const std::vector<PageSetup>& 
       models_differ || text.size() > three_lines) {
     for (std::size_t i = 0; has_room && i < runs.size(); ++i) {
       Names own = setups[i].phrases;
-      std::erase_if(own, is_shared);
+      std::erase_if(own,
+                    [&](const auto& each) { return is_shared(each) || struck.contains(each); });
       if (!own.empty())
         page.remarks.push_back(fmt::format("{} has {}.", names[i], fmt::join(own, ", ")));
     }

@@ -24,7 +24,8 @@ struct PageSetup {
   std::vector<Gauge> gauges{};
   std::vector<Gauge> clauses{};    ///< Each is told if its metric is above zero.
   summary::TypedSettings typed{};  ///< comparison.json keeps them.
-  FAULTLINE_FIELDS(phrases, command, gauges, clauses)
+  Names faults{};                  ///< These phrases describe its faults and changes.
+  FAULTLINE_FIELDS(phrases, command, gauges, clauses, faults)
 };
 
 /// The share of requests that were served in equal steps of one run.

@@ -32,17 +32,25 @@ Json filled_in(Json pattern, const Json& store, const Json& value) {
   return pattern;
 }
 
+/// Whether a side has a store that runs transactions, but lacks this setting.
+bool some_side_lacks(const std::string& key, const std::vector<Scenario>& sides) {
+  return std::ranges::any_of(sides, [&](const Scenario& side) {
+    return std::ranges::any_of(side.services, [&](const ServiceSettings& each) {
+      return each.model->keeps_data() && each.model->parameters().find(key) == nullptr &&
+             each.model->serves(each.parameters.get(), OperationKind::transaction);
+    });
+  });
+}
+
 /// Returns the keys that the pattern sets at its store.
-Json store_settings(const Json& pattern, const ServiceSettings& store, const Json& written) {
+Json store_settings(const Json& pattern, const ServiceSettings& store, const Json& written,
+                    const std::vector<Scenario>& sides) {
   Json settings = Json::object();
-  const Json& instead = member_at(pattern, {"runs_as", store.preset});
-  if (instead.is_object()) {
-    warn_once(instead["note"]);
-    return instead["settings"];
-  }
   for (const auto& [key, value] : member_at(pattern, {"store"}).items()) {
     if (store.model->parameters().find(key) != nullptr) {
-      if (!written.contains(key)) settings[key] = value;
+      const Json& instead = member_at(pattern, {"unless_all_sides_have_it", key});
+      if (!written.contains(key))
+        settings[key] = !instead.is_null() && some_side_lacks(key, sides) ? instead : value;
     } else if (!pattern["clients"].contains("transaction") ||
                !store.model->serves(store.parameters.get(), OperationKind::transaction)) {
       throw BadValue("needs " + string_at(pattern, {"needs"}));
@@ -56,7 +64,7 @@ Json store_settings(const Json& pattern, const ServiceSettings& store, const Jso
 bool is_listed_pattern(const std::string& typed) { return !pattern_named(typed).is_null(); }
 
 Json pattern_assignments(const std::string& typed, const Json& written, const Scenario& scenario,
-                         bool is_generated) {
+                         bool is_generated, const std::vector<Scenario>& sides) {
   Json general = pattern_named(typed);
   if (general.contains("like")) {
     Json base = pattern_named(general["like"]);
@@ -83,7 +91,7 @@ Json pattern_assignments(const std::string& typed, const Json& written, const Sc
     const std::string name = store.part_of.empty() ? store.name : store.part_of;
     const Json pattern = filled_in(general, name, value);
     assign(pointer_to("/services", name),
-           store_settings(pattern, store, member_at(written, {"services", name})));
+           store_settings(pattern, store, member_at(written, {"services", name}), sides));
     for (const auto& added : member_at(pattern, {"services"}).items()) {
       if (member_at(written, {"services"}).contains(added.key()))
         throw BadValue(fmt::format(

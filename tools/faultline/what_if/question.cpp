@@ -67,16 +67,14 @@ Question::Question(const std::string& word, const std::vector<std::string>& over
                    const std::vector<std::string>& compared, std::optional<Document> content)
     : line_(parse_line(word, overrides, compared)),
       document_(content ? *content : open(line_, compared)),
+      compared_(compared),
       is_resumed_(content.has_value()) {
   // Only a file shows which of its names have spaces.
   for (Edit& each : line_.edits) {
     if (each.takes_list()) each.value = with_commas(each.value, document_.root());
   }
-  if (const Edit* regions = line_.find("regions"); regions != nullptr && is_generated()) {
+  if (const Edit* regions = line_.find("regions"); regions != nullptr && is_generated())
     options_["/topology"] = regions->option;
-    if (is(Line::Source::store) && regions_named(regions->value).size() > 1)
-      assumptions_.emplace_back("clients in every region");
-  }
   if (!is_resumed_) share_load(compared);
   if (std::ranges::any_of(line_.edits, &Edit::is_in_name))
     document_.set("/name", Json(word).dump());
@@ -232,8 +230,11 @@ void Question::set_workloads(const Edit& option) {
 }
 
 void Question::set_pattern(const Edit& option) {
+  std::vector<Scenario> sides;
+  sides.reserve(compared_.size());
+  for (const std::string& word : compared_) sides.push_back(Question(word, {}).read());
   const Json edits =
-      pattern_assignments(option.value, document_.root(), read(), !is(Line::Source::file));
+      pattern_assignments(option.value, document_.root(), read(), !is(Line::Source::file), sides);
   for (const auto& [pointer, value] : edits.items()) {
     const Json::json_pointer place(pointer);
     if (place.back() == "mix" && line_.find("writes") != nullptr)
@@ -408,8 +409,8 @@ void Question::add_incident(Edit& option, const Scenario& calm) {
     entry["at"] = span_text(at + length);
     append(list, entry);
   }
-  assumptions_.push_back(fmt::format("{} at {:g} s{}", incident.text, at,
-                                     ends ? fmt::format(" for {:g} s", length) : ""));
+  faults_.push_back(fmt::format("{} at {:g} s{}", incident.text, at,
+                                ends ? fmt::format(" for {:g} s", length) : ""));
 }
 
 /// A driver with a list of hosts stays with one replica, whereas a fleet of clients uses them all.
@@ -474,7 +475,7 @@ void Question::finish(double timer, const std::optional<std::uint64_t>& seed) {
         !(each.is_in_name && is(Line::Source::chain)) && std::ranges::count(setup, text) == 0)
       assumptions_.push_back(text);
   }
-  if (!calm.faults.empty()) assumptions_.emplace_back("the file's own faults");
+  faults_ = fault_phrases(calm);
   double duration = seconds(calm.duration);
   if (line_.has(Layer::incident)) {
     apply(Layer::incident, [&](Edit& each) { add_incident(each, unsharded); });
@@ -491,11 +492,13 @@ void Question::finish(double timer, const std::optional<std::uint64_t>& seed) {
     if (!options_.contains("/duration") && end_ > duration)
       document_.set("/duration", span_text(end_));
     duration = seconds(read().duration);
+    if (line_.has(Layer::incident_setting)) faults_ = fault_phrases(read());
     // The default interval of such a run is longer than an election.
     if (is(Line::Source::store) && duration > 60 && duration < 300 &&
         !options_.contains("/interval"))
       document_.set("/interval", "500ms");
   }
+  assumptions_.insert(assumptions_.end(), faults_.begin(), faults_.end());
   assumptions_.push_back(fmt::format("a run of {:g} s", duration));
 }
 
@@ -531,6 +534,8 @@ findings::PageSetup Question::outline(const Scenario& scenario) const {
   // The last is the length of the run, which a timeline shows.
   for (std::size_t i = setup_phrases_; i + 1 < assumptions_.size(); ++i)
     phrases.push_back(assumptions_[i]);
+  const std::vector<std::string> faults = assumptions_.empty() ? fault_phrases(scenario) : faults_;
+  if (assumptions_.empty()) phrases.insert(phrases.end(), faults.begin(), faults.end());
   // A real driver has retries of its own, which the findings name.
   const WorkloadSettings& clients = scenario.workloads.front();
   const auto timeout = std::ranges::find_if(
@@ -539,6 +544,7 @@ findings::PageSetup Question::outline(const Scenario& scenario) const {
       clients.client != ClientMode::driver)
     phrases.insert(timeout + 1, "no client retries");
   findings::PageSetup setup{phrases};
+  setup.faults = faults;
   setup.typed = typed_settings();
   if (is(Line::Source::file)
           ? !has_chain_title(document_.root()) && chain_in(document_.root()).empty()

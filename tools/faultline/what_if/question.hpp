@@ -64,6 +64,7 @@ class Question {
 
   Line line_;
   Document document_;
+  std::vector<std::string> compared_;
   bool is_resumed_ = false;
   double timer_ = 0;
   double end_ = 0;  ///< of the recovery from the last fault, in seconds
@@ -74,6 +75,7 @@ class Question {
   std::map<std::string, std::string> pattern_defaults_;
   std::map<std::string, bool> translated_;  ///< pointers that real settings have set: by a switch?
   std::vector<std::string> assumptions_;
+  std::vector<std::string> faults_;       ///< the assumptions that are faults or changes
   std::vector<std::string> brief_setup_;  ///< before any change of the load
   std::size_t setup_phrases_ = 0;         ///< the first of the assumptions
 };

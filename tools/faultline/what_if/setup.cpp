@@ -1,6 +1,7 @@
 #include "tools/faultline/what_if/setup.hpp"
 
-#include <numeric>
+#include <map>
+#include <set>
 #include <sstream>
 
 #include <fmt/format.h>
@@ -45,7 +46,64 @@ std::string size_phrase(const ServiceSettings& service, Json settings) {
   return text;
 }
 
+std::string clients_phrase(const Scenario& scenario) {
+  const Topology& topology = scenario.topology;
+  std::set<std::string> regions;
+  for (const WorkloadSettings& each : scenario.workloads) {
+    for (const auto& [site, share] : each.from) {
+      const Host& host = topology.hosts[index_of(scenario.client_hosts[site])];
+      if (share > 0) regions.insert(topology.regions[host.region]);
+    }
+  }
+  return "clients in " + (regions.size() == topology.regions.size()
+                              ? "every region"
+                              : wording::listed({regions.begin(), regions.end()}));
+}
+
+/// Returns the weights of all kinds of request, and the keys. What a replayed log says replaces
+/// them.
+std::pair<std::map<OperationKind, double>, KeySettings> requests_of(
+    const WorkloadSettings& clients) {
+  std::map<OperationKind, double> mix;
+  for (std::size_t i = 0; i < operation_kinds; ++i)
+    mix[static_cast<OperationKind>(i)] = clients.mix[i];
+  for (const auto& each : clients.endpoints) mix[each.kind] = each.weight;
+  const auto* const log = std::get_if<TraceArrivals>(&clients.arrivals);
+  if (log == nullptr) return {mix, clients.keys};
+  std::map<OperationKind, double> logged;
+  std::set<Key> keys;
+  for (const TraceArrivals::Entry& each : log->entries) {
+    if (each.at < clients.start || each.at >= clients.stop) continue;
+    if (each.has_kind) ++logged[each.kind];
+    if (each.has_key) keys.insert(each.key);
+  }
+  return {logged.empty() ? mix : logged,
+          keys.empty() ? clients.keys : KeySettings{.count = keys.size()}};
+}
+
 }  // namespace
+
+std::vector<std::string> fault_phrases(const Scenario& scenario) {
+  constexpr std::size_t max_listed = 3;
+  constexpr std::size_t max_target = 60;
+  std::vector<std::string> phrases;
+  std::set<std::string> kinds;
+  for (const FaultSettings& each : scenario.faults) {
+    const bool is_change = std::holds_alternative<Change>(each.fault);
+    const bool is_noun = is_change || is_one_of(each.kind, {"crash", "partition", "pause", "flush",
+                                                            "random_crashes", "region_outage"});
+    std::string text = wording::in_words(each.kind) + (is_noun ? "" : " fault");
+    kinds.insert(text);
+    if (!each.what.empty() && each.what.size() <= max_target)
+      text += (each.kind == "partition" ? " " : " of ") + each.what;
+    text += fmt::format(" {} {:g} s", each.between_failures ? "from" : "at", seconds(each.at));
+    if (each.length && !is_change) text += fmt::format(" for {:g} s", seconds(*each.length));
+    if (each.every) text += fmt::format(" every {:g} s", seconds(*each.every));
+    phrases.push_back(text);
+  }
+  if (phrases.size() <= max_listed) return phrases;
+  return {fmt::format("{} events ({})", phrases.size(), fmt::join(kinds, ", "))};
+}
 
 std::vector<findings::Gauge> gauges_of(const Scenario& scenario, const std::string& key) {
   std::vector<findings::Gauge> gauges;
@@ -132,11 +190,12 @@ std::vector<std::string> setup_of(const Scenario& scenario, bool brief, bool is_
                         ? (brief ? with_count(topology.regions.size(), "region")
                                  : wording::listed(topology.regions))
                         : with_count(topology.zones.size(), "zone"));
+  if (topology.regions.size() > 1 && !is_chain) phrases.push_back(clients_phrase(scenario));
   if (const double load = total_load(scenario); load > 0)
     phrases.push_back(load < 10 ? fmt::format("{:.2g} requests/s", load)
                                 : wording::counted(std::round(load), "request") + "/s");
   const WorkloadSettings& clients = scenario.workloads.front();
-  const KeySettings& keys = clients.keys;
+  auto [mix, keys] = requests_of(clients);
   const bool has_hot_key = keys.kind == KeySettings::Kind::hotspot &&
                            keys.hot_keys * static_cast<double>(keys.count) < 1.5;
   if (scenario.workloads.size() == 1 && clients.type != nullptr && has_hot_key)
@@ -144,10 +203,14 @@ std::vector<std::string> setup_of(const Scenario& scenario, bool brief, bool is_
   if (scenario.workloads.size() > 1 || clients.type != nullptr ||
       (brief && !is_chain && services.size() > 3))
     return phrases;
-  const double reads = clients.mix[static_cast<std::size_t>(OperationKind::get)];
-  const double inserts = clients.mix[static_cast<std::size_t>(OperationKind::insert)];
-  const double writes = inserts + clients.mix[static_cast<std::size_t>(OperationKind::put)];
-  const double all = std::accumulate(clients.mix.begin(), clients.mix.end(), 0.0);
+  const double reads = mix[OperationKind::get];
+  const double inserts = mix[OperationKind::insert];
+  const double writes = inserts + mix[OperationKind::put];
+  double all = 0;
+  for (const auto& [kind, weight] : mix) all += weight;
+  const auto thinks = [](const Json& each) { return each.value("think", Json("0s")) != "0s"; };
+  if (mix[OperationKind::transaction] > 0 && std::none_of(services.begin(), services.end(), thinks))
+    phrases.emplace_back("transactions without think time");
   if (all > 0 && reads + writes == all)
     phrases.push_back(fmt::format("{:.3g} % writes{}", 100 * writes / all,
                                   inserts > 0 && inserts == writes ? " of rising keys" : ""));

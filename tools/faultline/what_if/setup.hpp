@@ -19,6 +19,9 @@ double total_load(const Scenario& scenario);
 std::vector<std::string> setup_of(const Scenario& scenario, bool brief = false,
                                   bool is_chain = false);
 
+/// Phrases on its faults and changes. Many are only counted.
+std::vector<std::string> fault_phrases(const Scenario& scenario);
+
 /// The "clauses" of each part, or its own "metrics" and its CPU.
 std::vector<findings::Gauge> gauges_of(const Scenario& scenario, const std::string& key);
 
