@@ -43,17 +43,24 @@ struct Aborts {
   std::string workload;
   Measured aborted, operations;
   Delay verdict;
-  std::string because{};  ///< The store's isolation level explains them.
-  FAULTLINE_FINDING("aborts", workload, aborted, operations, verdict, because)
+  std::string because{};                       ///< The store's isolation level explains them.
+  Measured aborted_attempts{}, abort_ratio{};  ///< Such a store counts these, as its table shows.
+  FAULTLINE_FINDING("aborts", workload, aborted, operations, verdict, because, aborted_attempts,
+                    abort_ratio)
 
   Finding text() const {
     if (!because.empty()) {
-      return {.harm = fmt::format(
-                  "{}{} aborted ({} of all requests).", wording::counted(aborted, "transaction"),
-                  joined_by("of", workload), wording::percent(aborted / operations)),
-              .tone = Tone::bad,
-              .chart = "availability",
-              .cause = wording::sentence(because)};
+      // Retries, or other clients of the store, make the two counts differ.
+      const bool differs = aborted < 0.9 * aborted_attempts;
+      const std::string whose = joined_by("of", workload);
+      return {
+          .harm = fmt::format(
+              "{}{} aborted ({} of attempts){}.", wording::counted(aborted_attempts, "transaction"),
+              differs ? "" : whose, wording::percent(abort_ratio),
+              differs ? ", which failed " + wording::counted(aborted, "request") + whose : ""),
+          .tone = Tone::bad,
+          .chart = "availability",
+          .cause = wording::sentence(because)};
     }
     const std::string where =
         !verdict.kind ? ""
@@ -283,10 +290,14 @@ std::optional<Finding> finding_of_aborts(const Summary& run) {
     const Workload& workload = run.workloads[each.of];
     if (!(each.affected / workload.all().operations >= largest)) continue;
     largest = each.affected / workload.all().operations;
-    found = finding(
-        Aborts{among_several(run, workload), each.affected, workload.all().operations, each.verdict,
-               run.isolation("level").empty() ? "" : summary::abort_cause(run, each.verdict.of)},
-        each.of);
+    Aborts facts{among_several(run, workload), each.affected, workload.all().operations,
+                 each.verdict};
+    if (const Service& store = run.services[each.verdict.of]; !store.isolation.empty()) {
+      facts.because = summary::abort_cause(run, store.name);
+      facts.aborted_attempts = store.all().numbers("aborts");
+      facts.abort_ratio = store.all().numbers("abort_ratio");
+    }
+    found = finding(facts, each.of);
   }
   return found;
 }

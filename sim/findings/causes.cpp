@@ -8,6 +8,13 @@ namespace {
 
 constexpr double nearly_all = 0.9;
 
+/// Whether the largest cause of an episode is told by its length, and not by its share.
+bool is_told_by_length(const summary::Cause& main, const Episode& episode) {
+  const auto is_longer = [&](const summary::Cause& each) { return each.length > main.length; };
+  return main.share < nearly_all && main.length > 0 &&
+         std::ranges::none_of(episode.reasons, is_longer);
+}
+
 }  // namespace
 
 std::string place_of_delay(const Delay& delay) {
@@ -66,10 +73,8 @@ std::string reasons_text(const Episode& episode) {
 std::string main_cause_text(const Episode& episode, const std::string& ending) {
   const summary::Cause main = largest_cause(episode);
   if (main.share >= nearly_all) return "Cause: " + with_setting(main) + ending + ".";
-  const auto is_longer = [&](const summary::Cause& each) { return each.length > main.length; };
-  const std::string size = main.length > 0 && std::ranges::none_of(episode.reasons, is_longer)
-                               ? wording::duration(main.length)
-                               : wording::whole_percent(main.share);
+  const std::string size = is_told_by_length(main, episode) ? wording::duration(main.length)
+                                                            : wording::whole_percent(main.share);
   if (main.reason == "unknown") return "The cause of " + size + " of the failures was not found.";
   return fmt::format("Largest cause ({}): {}.", size, with_setting(main));
 }
@@ -116,16 +121,19 @@ Table causes_table(const Summary& run) {
     return {};
 
   const Episode& worst = run.diagnosis.episodes.front();
-  const std::string told = worst.reasons.empty() ? "" : largest_cause(worst).text;
+  const summary::Cause told = worst.reasons.empty() ? summary::Cause() : largest_cause(worst);
   Table table{"causes", "why requests failed", {"requests", "share"}};
   for (const auto& [cause, requests] : causes) {
+    // The finding's share is of its own episode, which may lack some failures of the run.
+    const bool is_alike =
+        is_told_by_length(told, worst) || std::abs(requests / failed - told.share) < 0.015;
     table.rows.push_back(
         {.title = settings(cause).empty()
                       ? cause
                       : fmt::format("{} ({})", cause, fmt::join(settings(cause), ", ")),
          .cells = {range_cell(requests, "none"),
                    range_cell(requests / failed, "fraction", wording::whole_percent)},
-         .is_told = cause == told});
+         .is_told = cause == told.text && is_alike});
   }
   return table;
 }

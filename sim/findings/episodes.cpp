@@ -231,6 +231,8 @@ class EpisodeWording {
     } else if (timeouts >= 0.05 * failures) {
       count += " or timed out";
     }
+    const bool has_phase = episode_.phase_served.known() && !is_moment_ && failures >= 3;
+    if (has_phase) count += when();
     if (const std::string whom = affected(""); episode_.hit_other_kinds)
       count += ", among them all " + whom;
     else if (!whom.empty())
@@ -247,14 +249,17 @@ class EpisodeWording {
       return fmt::format("{}{}{}{}", trigger.empty() ? "" : relation + trigger + ", ", count,
                          workload_, when());
     }
-    const std::string availability = wording::percent(1 - symptom_.value);
+    const std::string availability =
+        wording::percent(episode_.phase_served.value_or(1 - symptom_.value));
+    const std::string time = has_phase ? " from " + instant_text(episode_.phase_from) + " to " +
+                                             instant_text(episode_.phase_to)
+                                       : when();
     if (!trigger.empty() && !is_untested())
       return fmt::format("{} cut availability{} to {}{}: {}", trigger, workload_, availability,
-                         when(), count);
+                         time, count);
     std::string lead = trigger.empty() ? "" : suspected(trigger);
     if (trigger_.kind.empty() && episode_.run_has_faults) lead = "even without faults, ";
-    return fmt::format("{}availability{} was {}{}: {}", lead, workload_, availability, when(),
-                       count);
+    return fmt::format("{}availability{} was {}{}: {}", lead, workload_, availability, time, count);
   }
 
   /// How slow, stale or late requests lie to their trigger.

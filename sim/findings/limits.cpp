@@ -101,9 +101,11 @@ struct NearlyIdle {
 };
 
 /// Requests that were answered only after the load had stopped are no part of the goodput. A closed
-/// loop has some too, but its latency does not rise.
+/// loop has some too, but never queues more than one for each session.
 Measured queue_growth(const Summary& run) {
-  if (!run.faults.empty() || run.partial || run.workloads.size() != 1) return {};
+  if (!run.faults.empty() || run.partial || run.workloads.size() != 1 ||
+      run.workloads.front().closed_loop)
+    return {};
   const Requests& all = run.workloads.front().all();
   const double growth = all.ok / (run.duration - run.warmup) - all.goodput;
   const bool grows = growth > 0.02 * all.goodput && all.latency.p99 > 1.25 * all.latency.p50;

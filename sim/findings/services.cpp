@@ -232,7 +232,9 @@ std::optional<Finding> finding_of_ratio(const Summary& run) {
   for (const Service& service : run.services) {
     for (const summary::MetricStyle& each : service.metrics) {
       if (each.type != "ratio" || each.unit != "fraction" || each.chart.empty()) continue;
-      if (each.name == "abort_ratio" && !service.isolation.empty()) continue;  // The table has it.
+      // The table has it, or a finding has the share of requests.
+      if (each.name == "abort_ratio" && (!service.isolation.empty() || finding_of_aborts(run)))
+        continue;
       if (auto found = ratio_finding(run, each.name)) return found;
     }
   }

@@ -130,14 +130,19 @@ std::string blocked_shards_text(const Episode& episode, const std::string& affec
                           episode.reasons.size() > 1 && episode.is(SymptomKind::errors) &&
                           shards.blocked == shards.of && episode.symptom.value < 0.85;
   if (is_partial) return "";  // Every shard went on serving some requests.
+  const bool has_kind = !shards.kind.empty() && episode.symptom.kinds.empty();
+  const std::string whom = (has_kind ? wording::operations_of_kind(shards.kind) : "") + affected;
+  const bool ends_early = episode.symptom.outage == 0 && shards.outage < 0.8 * episode.length;
   return fmt::format(
-      "{} {}, so {} of keys were unavailable{}{}. {}", some,
-      shards.without_leader ? "had no leader" : "could not serve", whole_percent(shards.keys),
-      affected.empty() || affected[0] == ' ' ? affected : " for " + affected,
+      "{} {}, so {}{} of keys were unavailable{}{}{}. {}", some,
+      shards.without_leader ? "had no leader" : "could not serve",
+      shards.were_all_out() ? "" : "on average ", whole_percent(shards.unavailable_keys()),
+      whom.empty() || whom[0] == ' ' ? whom : " for " + whom,
       affected.empty() && !shards.without_leader && episode.trigger.kind == "partition"
           ? " to some clients"
           : "",
-      shards.requests.known()
+      ends_early && shards.outage > 0 ? " (for " + wording::duration(shards.outage) + ")" : "",
+      shards.requests.known() && shards.were_all_out()
           ? "Those keys get " + whole_percent(shards.requests) + " of its requests. "
           : "");
 }

@@ -165,10 +165,15 @@ struct StaleSource {
 };
 
 struct BlockedShards {
-  std::string service;
-  Measured blocked, of, keys, requests;
+  std::string service, kind;
+  Measured blocked, of, keys, requests, outage, unavailable;
   bool could_serve = false, without_leader = false;
-  FAULTLINE_FIELDS(service, blocked, of, keys, requests, could_serve, without_leader)
+  FAULTLINE_FIELDS(service, kind, blocked, of, keys, requests, outage, unavailable, could_serve,
+                   without_leader)
+
+  /// Whether all their keys were out throughout the outage, but for its edges.
+  bool were_all_out() const { return !(unavailable < 0.9 * keys); }
+  Measured unavailable_keys() const { return were_all_out() ? keys : unavailable; }
 };
 
 struct StoppedNodes {
@@ -209,6 +214,9 @@ struct Episode {
   Guesses guesses;                            ///< derived
   std::optional<HotPartition> hot_partition;  ///< derived
   bool run_has_faults = false;                ///< derived
+  /// Derived, if its stretches have all the failures of a phase: that phase's availability and
+  /// time.
+  Measured phase_served, phase_from, phase_to;
   Measured outage_elsewhere;     ///< derived: the longest of the places that its symptom leaves out
   bool hit_other_kinds = false;  ///< derived: most failures were not of the kinds that were out
   bool from_start = false;       ///< derived: it was there when the warm-up ended

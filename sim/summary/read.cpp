@@ -138,6 +138,21 @@ void add_extent(Episode& episode, const Workload& workload) {
                             5 * failed < symptom.affected;
 }
 
+/// Stretches are drawn around failures, so the availability within them is below that of their
+/// time.
+void add_phase(Episode& episode, const Summary& run) {
+  if (!episode.is(SymptomKind::errors) || !(episode.times > 1)) return;
+  for (const Summary::Phase& phase : run.phases) {
+    const Requests& all =
+        run.workloads[episode.of].phases[run.phases.size() > 1 ? phase.name : "all"];
+    const double failed = all.operations * (1 - all.served());
+    if (phase.from < episode.to && episode.from < phase.to &&
+        std::abs(failed - episode.symptom.affected) <= 0.1 * failed)
+      std::tie(episode.phase_served, episode.phase_from, episode.phase_to) =
+          std::tuple(all.served(), phase.from, phase.to);
+  }
+}
+
 /// Requests that wait for locks can fill a pool, which then refuses those that need no lock.
 void add_filled_pool(Episode& episode, const Summary& run) {
   if (!episode.limit || episode.limit->resource != "locks" || !episode.is(SymptomKind::errors))
@@ -160,6 +175,7 @@ void complete_diagnosis(Summary& run) {
     episode.hot_partition = hot_partition_of(episode, run);
     add_filled_pool(episode, run);
     add_extent(episode, run.workloads[episode.of]);
+    add_phase(episode, run);
     episode.run_has_faults = !run.faults.empty();
     episode.from_start = episode.from <= run.warmup + 0.001 * run.duration;
     for (const Event& event : episode.events) {  // older results have split brain only here

@@ -208,11 +208,16 @@ Outage Summary::longest_outage(const Workload& workload) const {
   Outage longest = workload.longest_outage();
   for (const Episode& each : diagnosis.episodes) {
     if (each.of != workload.name || !each.is(SymptomKind::errors) || !each.shards ||
-        each.shards->could_serve || each.symptom.outage > 0 || !(each.length > longest.length))
+        each.shards->could_serve || each.symptom.outage > 0 ||
+        !(each.shards->outage > longest.length))
       continue;
-    longest = {each.length, each.symptom.kinds.size() == 1 ? each.symptom.kinds[0] : "",
-               {},          workload.worst_phase().name,
-               1,           each.shards->keys};
+    const Symptom& symptom = each.symptom;
+    longest = {each.shards->outage,
+               symptom.kinds.size() == 1 ? symptom.kinds[0] : each.shards->kind,
+               symptom.sides.empty() ? symptom.regions : symptom.sides,
+               workload.worst_phase().name,
+               1,
+               each.shards->unavailable_keys()};
   }
   return longest;
 }

@@ -67,7 +67,7 @@ Json outline_of(const Json& result) {
   }
   for (const auto& [name, workload] : result["workloads"].items()) {
     outline["deadlines"][name] = workload["deadline"];
-    for (const char* key : {"target", "timeline", "latency_by_hop"}) {
+    for (const char* key : {"target", "timeline", "latency_by_hop", "closed_loop"}) {
       if (workload.contains(key)) outline["workloads"][name][key] = workload[key];
     }
   }

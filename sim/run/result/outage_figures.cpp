@@ -125,8 +125,10 @@ WorkloadOutages::WorkloadOutages(const Run& run, std::uint16_t workload)
 
 bool WorkloadOutages::held_past(const Operation& operation, Time end) const {
   if (operation.completed < end || end >= Time{run_.scenario().duration}) return false;
-  const auto lasts_until_end = [end](const Outage& outage) {
-    return outage.from + std::chrono::seconds(1) <= end && end <= outage.to;
+  const Phase& phase = run_.phases()[phase_at(run_.phases(), end - Duration{1}).value_or(0)];
+  const Duration enough = std::min<Duration>(std::chrono::seconds(1), (end - phase.from) / 2);
+  const auto lasts_until_end = [=](const Outage& outage) {
+    return outage.from + enough <= end && end <= outage.to;
   };
   return std::ranges::any_of(groups_, [&](const Group& group) {
     return group.includes(operation.kind, operation.region, sides_.of(operation)) &&

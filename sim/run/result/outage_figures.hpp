@@ -41,7 +41,7 @@ class WorkloadOutages {
   /// That of all operations first.
   const std::vector<Group>& groups() const { return groups_; }
   /// Whether the operation was answered after `end` because its clients had an outage until then.
-  /// An outage of under a second shows as latency only.
+  /// An outage of under a second shows as latency only, unless it takes half of the phase.
   bool held_past(const Operation& operation, Time end) const;
   /// Adds `outage` to the metrics of a phase, also by kind, region and side, and `recovery_time`.
   /// The number of phases stands for "all".

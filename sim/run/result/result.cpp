@@ -343,6 +343,8 @@ class Analyst {
         {"recoveries", outages_[workload].recoveries()},
         {"ended_early", cut_short.has_value()},
         {"ended_at", instant(cut_short.value_or(never))}};
+    if (std::holds_alternative<ClosedLoop>(settings.arrivals))
+      workloads_[name]["closed_loop"] = true;
     if (!crossed.write_skew_example.empty())
       workloads_[name]["examples"]["write_skew"] = crossed.write_skew_example;
     if (!crossed.lost_update_example.empty())

@@ -8,7 +8,9 @@
 
 #include "sim/model/key_layout.hpp"
 #include "sim/run/metrics/leader_changes.hpp"
+#include "sim/run/metrics/outage.hpp"
 #include "sim/run/metrics/own_writes.hpp"
+#include "sim/run/metrics/same_outage.hpp"
 #include "sim/run/metrics/tally.hpp"
 #include "sim/run/result/result.hpp"
 
@@ -84,6 +86,55 @@ class ShardAnalyst {
       if (replaced.contains(shard) && led_from.contains(shard) && hosts.contains(led_from[shard]))
         shards.insert(shard);
     }
+  }
+
+  /// Returns the longest "outage" of one of the `hit` shards, and its "kind" if it spared others.
+  /// "unavailable" is the mean share of keys that were not served in it, or else in the episode.
+  /// Nothing is measured if the keys of the failed requests are not those of these shards.
+  Json outage_in(const Episode& episode, const std::set<std::uint32_t>& hit) const {
+    using Kind = std::optional<OperationKind>;
+    const auto requests = requests_around(episode);
+    std::map<std::pair<Kind, std::uint32_t>, ArrivalLog> logs;
+    std::ptrdiff_t majority = 0;
+    for (const auto& [shard, each] : requests) {
+      if (!each.served) majority += hit.contains(shard) ? 1 : -1;
+      if (!hit.contains(shard)) continue;
+      for (const Kind kind : {Kind(), Kind(each.kind)})
+        logs.try_emplace({kind, shard}, requests.size() + 1).first->second.items.push_back(each);
+    }
+    if (majority <= 0) return Json::object();
+    Outage longest;
+    Kind kind;
+    for (const auto& [group, log] : logs) {
+      for (const Outage& each : find_outages(log, run_.spans(), episode.from(), whole_.to)) {
+        const bool is_narrower = group.first && !kind &&
+                                 is_same_outage(seconds(each.length()), seconds(longest.length()));
+        if (each.from <= episode.to() && each.length() > longest.length() && !is_narrower)
+          std::tie(longest, kind) = std::pair(each, group.first);
+      }
+    }
+    // Where some requests fail all the time, a few fail in a row by chance.
+    const auto failures_in = [&](Time from, Time to) {
+      return std::ranges::count_if(requests, [=](const auto& each) {
+        return !each.second.served && from <= each.second.intended && each.second.intended < to;
+      });
+    };
+    if (3 * failures_in(longest.from, longest.to) < failures_in(episode.from(), episode.to()))
+      std::tie(longest, kind) = std::pair(Outage(), Kind());
+    const bool has_outage = longest.length() > Duration::zero();
+    const Time from = has_outage ? longest.from : episode.from();
+    const Time to = has_outage ? longest.to : episode.to();
+    double unavailable = 0;
+    for (const auto& [shard, share] : key_shares(episode.from())) {
+      if (!hit.contains(shard)) continue;
+      const ArrivalLog& log = logs.try_emplace({kind, shard}, 1).first->second;
+      const ArrivalRange asked = intended_in(log, from, to);
+      unavailable +=
+          share * (asked.size() == 0 ? 1 : failure_share(log, asked, never, late_threshold(log)));
+    }
+    return {{"outage", seconds(longest.length())},
+            {"kind", kind ? Json(name_of(*kind)) : Json()},
+            {"unavailable", std::min(unavailable, 1.0)}};
   }
 
   Json reshardings() const {
@@ -242,6 +293,34 @@ class ShardAnalyst {
         {"served", latencies.size()}, {"failed", failed}, {"p99", quantile_of(latencies, 0.99)}};
   }
 
+  /// Returns the requests of the clients that an episode hit, from well before it until well after
+  /// it, in order and with their shards. A large run gives a sample.
+  std::vector<std::pair<std::uint32_t, LoggedArrival>> requests_around(
+      const Episode& episode) const {
+    constexpr std::size_t max_requests = 1'000'000;
+    const auto workload = static_cast<std::uint16_t>(episode.of - run_.services().size());
+    const Symptom& symptom = episode.symptom;
+    const Sides sides = symptom.sides.empty() ? Sides() : sides_of(run_, workload);
+    const auto is_among = [](const auto& some, const auto& one) {
+      return some.empty() || std::ranges::count(some, one) > 0;
+    };
+    const Duration margin = episode.to() - episode.from() + default_deadline;
+    const auto& all = run_.history().operations;
+    std::vector<std::pair<std::uint32_t, LoggedArrival>> found;
+    for (std::size_t i = 0; i < all.size(); i += all.size() / max_requests + 1) {
+      const Operation each = all[i];
+      if (each.workload == workload && !each.part && each.intended > episode.from() - margin &&
+          each.intended < episode.to() + margin && is_among(symptom.kinds, each.kind) &&
+          is_among(symptom.regions, each.region) &&
+          (sides.names.empty() || is_among(symptom.sides, sides.names[sides.of(each)])))
+        found.push_back(
+            {layout_.shard_of(each.key, episode.from()),
+             {each.intended, each.completed, each.region, each.kind, was_served(each)}});
+    }
+    std::ranges::stable_sort(found, {}, [](const auto& each) { return each.second.intended; });
+    return found;
+  }
+
   /// With the load at which its busiest resource would be full, by the utilisation law.
   Json state_in(TimeWindow time, std::uint32_t size) const {
     Json state = requests_in(time);
@@ -304,7 +383,7 @@ Json blocked_shards_json(const Run& run, const Episode& episode) {
   for (const std::uint32_t shard : hit) keys += shares[shard];
   const bool serves_others = worst.example.obstacle.kind->name == obstacles::minority_side.name &&
                              episode.symptom.regions.empty() && episode.symptom.value < 0.8 * keys;
-  return {
+  Json json = {
       {"service", run.services()[service]->name()},
       {"blocked", hit.size()},
       {"of", shares.size()},
@@ -316,6 +395,10 @@ Json blocked_shards_json(const Run& run, const Episode& episode) {
                                                                  each.example.obstacle.kind->name);
                                                            })},
       {"without_leader", leaderless}};
+  if (episode.symptom.kind == Symptom::Kind::errors) json.update(analyst.outage_in(episode, hit));
+  if (json.value("outage", 1.0) == 0 && json["unavailable"] < 0.8 * keys)
+    json["could_serve"] = true;
+  return json;
 }
 
 Json sharding_json(const Run& run, const Diagnosis& diagnosis) {

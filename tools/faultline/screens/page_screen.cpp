@@ -22,7 +22,7 @@ std::string findings_with_causes(const findings::Page& page) {
     rest = std::find_if(rest + 1, all.end(), [](const auto& each) { return each.id != "note"; });
   std::string text = findings_text({all.begin(), rest}, false);
   std::string lead = follows    ? "  Other causes:"
-                     : is_shown ? "  All causes:"
+                     : is_shown ? "  All failures:"
                                 : "- Causes of failures:";
   for (const findings::Row& row : causes->rows) {
     if (follows && row.is_told) continue;
