@@ -21,6 +21,12 @@ DEFAULT_DRAWS = 10
 EXAMPLES = {
     "1b": "mongodb --crash 1",
     "2": "multi_paxos --partition follower-minority",
+    "2b": "mongodb --shards 3 --crash 1",
+    "2b 1a": "redis-cluster --crash 2@10s+20s",
+    "2b 3b": "dynamodb --crash zone",
+    "3b 1a": "etcd --pause all@10s+900ms --duration 20s --set clients.timeout=3s",
+    "5c": "etcd --crash 2@5s+10s --partition minority@25s+20s --duration 50s",
+    "5d": "cassandra:QUORUM --loss 20%@5s+30s",
     "3a": "dynamodb --partition follower-minority",
     "3b": "kafka --crash 2",
     "4a": "etcd --partition no-majority@6s+10s --seed 4",
@@ -51,6 +57,8 @@ def draw(seed):
     # Where shards have their leaders in every region, no region has followers only.
     if store in SHARDABLE and "follower-minority" not in fault and dice.random() < 0.35:
         line += " --shards 2"
+    if dice.random() < 0.1:
+        line = line.replace(f"+{length}s", "+700ms")
     return line
 
 

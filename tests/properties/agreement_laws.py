@@ -6,11 +6,11 @@ Each function yields (whether a claim holds, the evidence), or nothing if it doe
 import json
 import re
 from collections import namedtuple
-from math import isclose
+from math import isclose, sqrt
 from statistics import fmean
 
 from agreement_runs import longest_unserved, read_requests, sent_in, share_ok, share_served
-from program import read_json
+from program import output, read_json
 
 Law = namedtuple("Law", "text claims")
 LAWS = {}
@@ -98,6 +98,27 @@ def outages_are_reported(it):
                                              f"{length:.1f} s; the longest outage is {said:.1f} s")
 
 
+@law("2b", "keys are unavailable only as far, and as long, as their requests failed")
+def shard_outages(it):
+    for episode in it.episodes:
+        shards, symptom = episode.get("shards"), episode["symptom"]
+        if (not shards or shards["could_serve"] or symptom["kind"] != "errors"
+                or symptom["regions"] or "sides" in symptom):
+            continue
+        kinds = symptom["kinds"] or [shards.get("kind")]
+        asked = [each for each in it.requests if kinds == [None] or each["kind"] in kinds]
+        length = shards.get("outage") or episode["length"]
+        keys = shards.get("unavailable", shards["keys"])
+        said = keys * (shards["requests"] or shards["keys"]) / shards["keys"]
+        starts = [each["sent"] for each in sent_in(asked, episode["from"] - 1, episode["to"])
+                  if not each["ok"]]
+        windows = [sent_in(asked, start, start + length) for start in starts[::10]]
+        # Requests that were held are as good as failed, and a few hot keys make shares uneven.
+        most = max((1 - share_served(each, 1) + 1 / sqrt(len(each)) for each in windows), default=1)
+        yield most >= 0.8 * said, (f"{keys:.0%} of keys were out for {length:.1f} s, but at most "
+                                   f"{most:.0%} of requests failed for so long")
+
+
 def can_write(who, requests, fault):
     """Looks at the last quarter of the partition, which leaves time for a failover."""
     late = sent_in(requests, (fault["from"] + 3 * fault["to"]) / 4, fault["to"])
@@ -131,7 +152,7 @@ def available_means_answered(it):
             said = float(it.plotted("availability", phase["name"])["value"])
             # The last requests may be answered in time, though only in the next phase.
             last = sent_in(it.requests, phase["to"] - it.workload["deadline"], phase["to"])
-            yield (said <= (answers + len(last)) / sent,
+            yield (said <= min(0.5, (answers + len(last)) / sent),
                    f"{phase['name']}: availability {said:.2f}, "
                    f"with {answers} answers to {sent} requests")
 
@@ -183,6 +204,34 @@ def largest_cause_first(it):
                  if each["reason"] != "unknown"]
         if len(sizes) > 1:
             yield sizes[0] == max(sizes), f"the causes explain {sizes} requests, in this order"
+
+
+@law("5c", "the shares of causes under a finding add up to 100 %")
+def shown_shares_add_up(it):
+    """Only the screen puts the finding's share beside those of the whole run."""
+    screen = output("run", "run/scenario.json", "--no-report", "-j", "1")
+    for bullet in re.findall(r"^- .*(?:\n  .*)*", screen, re.M):
+        told, _, others = " ".join(bullet.split()).partition("Other causes:")
+        largest = re.search(r"Largest cause \((\d+) %\)", told)
+        shares = re.findall(r"(?:causes:|failures:|^) +(\d+) %  ", bullet, re.M)
+        if "All failures:" in told or (others and (largest or "Cause:" in told)):
+            first = 0 if not others else int(largest[1]) if largest else 90
+            total = first + sum(map(int, shares))
+            yield 96 <= total <= 103, f"{total} % in {bullet}"
+
+
+@law("5d", "a finding and the table give the failures of a phase one availability")
+def one_availability(it):
+    for finding in json.loads(it.ask("run", "--json", "--no-report"))["findings"]:
+        said = re.search(r"availability (?:to|was) ([\d.]+) %", finding["text"], re.I)
+        if finding["id"] != "episode" or not said or finding["fields"]["times"] == 1:
+            continue
+        for name, phase in it.workload["phases"].items():
+            failed = phase["operations"] * (1 - phase["served_fraction"])
+            if name != "all" and isclose(failed, finding["fields"]["symptom"]["affected"],
+                                         rel_tol=0.05):
+                yield (isclose(float(said[1]), 100 * phase["served_fraction"], abs_tol=0.1),
+                       f"{said[0]}, but {phase['served_fraction']:.1%} {name}")
 
 
 @law("6a", "harm that is blamed on no fault happens in the run without faults")

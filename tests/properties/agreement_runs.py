@@ -53,7 +53,7 @@ class WhatIf:
         (name, self.workload), = self.result["workloads"].items()
         self.service = self.workload["target"]
         self.episodes = self.result["diagnosis"]["episodes"]
-        self.fault, = self.result["faults"]
+        self.fault = self.result["faults"][0]
         self.requests = sent_in(read_requests("run"), self.result["warmup"], inf)
         self.places = self.requests_by_place(self.scenario["workloads"][name])
 

@@ -13,7 +13,7 @@ from collections import Counter
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[1] / "support"))
-from program import scratch  # noqa: E402
+from program import scratch, write  # noqa: E402
 from claims_laws import LAWS, Case  # noqa: E402
 import safety_laws  # noqa: E402
 
@@ -23,6 +23,24 @@ WRITE_BACK = "cache:cache.writes=write_back"
 EXAMPLES = [
     ("1b", "riak mysql --duration 10s"),
     ("1b 6", "quorum:ap quorum:cp --partition minority@5s+10s --load 60/s --duration 20s"),
+    ("1c", "postgres:serializable postgres:read_committed --pattern lost-update"
+           " --change isolation=read_committed@5s"),
+    ("1c", "postgres:serializable postgres:repeatable_read --pattern write-skew"
+           " --change isolation=repeatable_read@5s"),
+    ("1c", "postgres:acks=1,lag=500ms postgres:acks=0,lag=500ms --change acks=0@3s --load 50/s"
+           " --crash leader@80s+40s --duration 125s"),
+    ("1c", "postgres:read_from=followers postgres:read_from=followers,lag=1s --change lag=1s@3s"
+           " --load 200/s --duration 20s"),
+    ("3b", "closed.json -"),
+    ("3b", "raft:work=40ms - --load 150/s --duration 8s --set clients.timeout=20s"),
+    ("7c", "postgres:serializable - --pattern lost-update --set attempts=2"),
+    ("7c", "percolator - --pattern transfer --load 200/s --duration 8s --set attempts=2"),
+    ("11a", "replayed.json -"),
+    ("11a", "mongodb - --regions 3 --set clients.from=eu-west-1 --load 50/s --duration 5s"),
+    ("11a", "etcd - --crash leader --set /faults/0/at=3s --load 50/s --duration 15s"),
+    ("11b", "postgres:serializable spanner --pattern transfer --duration 5s"),
+    ("11b", "postgres mysql --pattern transfer --duration 5s"),
+    ("11b", "etcd cassandra --crash leader@3s+3s --load 50/s --duration 10s"),
     ("2", "postgres - --keys hot --load 100/s --duration 5s"),
     ("2", "postgres:work=4ms - --load 100/s --duration 5s"),
     ("1a 3 7a brief", "postgres - --crash zone@10s+30s --duration 40s"),
@@ -45,6 +63,15 @@ EXAMPLES = [
            " --duration 25s"),
     ("7a brief", "zookeeper - --crash zone@5s+25s --load 100/s --duration 35s"),
 ]
+FILES = {
+    "closed.json": {"duration": "4s", "services": {"db": {"model": "raft", "work": "exponential(10ms)"}},
+                    "workloads": {"clients": {"sessions": 50, "arrivals": {"closed": {}},
+                                              "timeout": "20s"}}},
+    "replayed.json": {"duration": "10s", "services": {"db": {"preset": "mysql"}},
+                      "workloads": {"clients": {"arrivals": {"trace": "log.csv"}}}},
+    "log.csv": "time,kind,key\n" + "".join(f"{i / 50},{'get' if i % 20 else 'put'},{i % 30}\n"
+                                           for i in range(500)),
+}
 WITH_LEADER = ["postgres", "postgres:synchronous", "postgres:read_from=followers", "mysql",
                "mongodb", "mongodb:w:1", "redis", "raft", "etcd", "zookeeper", "primary_backup"]
 STORES = WITH_LEADER + ["cassandra", "cassandra:QUORUM", "riak", "quorum:cp", "quorum:ap",
@@ -62,14 +89,14 @@ def draw(seed: int) -> tuple[str, str]:
     options += f" --writes {dice.choice([10, 25, 50])}%"
     kind = dice.choices(["fault", "load", "cache"], [6, 3, 1])[0]
     if kind == "cache":
-        return "4 6 7a brief", (
+        return "4 6 7a 11a brief", (
             f"{WRITE_BACK},cache.flush_after={dice.choice([0.3, 1, 20])}s cache {options}"
             f" --crash {dice.choice(['cache', 'cache/0'])}@6s+1s --duration 8s")
     if dice.random() < 0.25 and "riak" not in stores:
         options += " --regions 3"
     if kind == "load":
         spike = dice.choice(["", f" --change load={dice.choice([4, 15])}x@6s+2s"])
-        return "1a 2 3 5a 5b 7a 7b brief", (
+        return "1a 2 3 3b 5a 5b 7a 7b 11a 11b brief", (
             f"{' '.join(stores)} {options} --set work={dice.choice([8, 15])}ms --load 50/s"
             f" --duration 12s{spike}")
     fault = dice.choice(FAULTS + (LEADER_FAULTS if set(stores) <= set(WITH_LEADER) else []))
@@ -77,7 +104,7 @@ def draw(seed: int) -> tuple[str, str]:
     if dice.random() < 0.25:  # Two different stores always differ clearly.
         mark = "," if ":" in stores[0] else ":"
         stores[1] = f"{stores[0]}{mark}work={dice.choice([100, 300])}us"
-    return "1a 1b 3 4 5a 5b 6 7a brief", (
+    return "1a 1b 3 4 5a 5b 6 7a 11a 11b brief", (
         f"{' '.join(stores)} {options} --{fault}@5s+{length}s --load 60/s"
         f" --duration {length + 15}s")
 
@@ -92,6 +119,8 @@ def main() -> bool:
     applied, broken = Counter(), Counter()
     for laws, line in cases:
         with scratch():
+            for name, content in FILES.items():
+                write(name, content)
             case = Case(line)
             for law in laws.split():
                 claims = list(LAWS[law].claims(case))

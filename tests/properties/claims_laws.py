@@ -177,6 +177,27 @@ def blamed_for_anomaly(it: Case) -> Claims:
                 yield size(other) > size(again), f"{told}, and {size(other)} with half of {name}"
 
 
+@law("1c", "a harm after a change has the cause that it has with that setting from the start")
+def settings_in_force(it: Case) -> Claims:
+    """The rival has the changed setting. Any fault comes after the change."""
+    def causes(result: Json) -> Json:
+        found = Findings(result)
+        return {"stale": [each["source"].get("because") for each in found.every("stale_reads")],
+                "lost": [each["cause"].get("because") for each in found.every("lost_writes")],
+                "updates": [each.get("because") for each in found.every("lost_updates")],
+                "skews": [each.get("because") for each in found.every("write_skew")]}
+
+    at = it.options.index("--change")
+    rival = json.loads(output("run", it.rival, *it.options[:at], *it.options[at + 2:], "--json",
+                              "--no-report"))
+    yield any(causes(rival).values()), "the setting does no harm"
+    yield causes(it.result) == causes(rival), f"{causes(it.result)}, not {causes(rival)}"
+    own, other = (each["services"]["db"] for each in (it.result, rival))
+    yield own["risks"].keys() >= other["risks"].keys(), f"{own['risks']} lacks {other['risks']}"
+    if promised := own.get("isolation", {}).get("promises"):
+        yield it.result["checks"][promised]["verdict"] != "invalid", f"it promises {promised}"
+
+
 def projection(result: Json) -> float | None:
     busiest = result["bottlenecks"][result["facts"]["billed_phase"]]
     return busiest[0]["saturates_at"] if busiest else None
@@ -217,13 +238,22 @@ def busy_bottleneck(it: Case) -> Claims:
                    f"{limit['utilisation']:.1%} is printed, but the nodes had {dict(by_node)}")
 
 
+@law("3b", "a queue that is said to grow is longer in a longer run")
+def growing_queue(it: Case) -> Claims:
+    for each in it.found.every("bottleneck"):
+        longer = clients(it.rerun(duration=f"{3 * it.result['duration']}s"))
+        grows = (longer["availability"] < 1
+                 or longer["latency"]["max"] > 1.5 * clients(it.result)["latency"]["max"])
+        yield grows or not each.get("queue_growth"), f"it grows by {each.get('queue_growth')}/s"
+
+
 def harms(result: Json) -> dict[str, float]:
     """The harms that the findings of a run report, by the metric of their row in a comparison."""
     found = Findings(result)
     facts, = result["facts"]["workloads"].values()
-    outages = [each["length"] for each in found.every("episode")
+    outages = [each["shards"].get("outage", 0) for each in found.every("episode")
                if "shards" in each and not each["shards"]["could_serve"]
-               and each["symptom"]["kind"] == "errors" and not each["symptom"]["outage"]]
+               and not each["symptom"]["outage"]]
     outage = max([facts["outage"]["length"], *outages])
     sizes = {"lost_writes": lost_writes(result), "lost_updates": clients(result)["lost_updates"],
              "outage.longest": outage if outage > 1 else 0}
@@ -347,6 +377,61 @@ def throughput(it: Case) -> Claims:
     peak = round(step * max(float(row["value"] or 0) for row in rows))
     yield (any(last - first <= step for first, last in zip(answers, answers[peak - 1:])),
            f"{peak} answers never arrived within {step} s")
+
+
+@law("7c", "a screen has one share of aborts")
+def one_share_of_aborts(it: Case) -> Claims:
+    told = " ".join(each["text"] for each in it.found.all if "abort" in each["text"].lower())
+    shares = re.findall(r"([\d.]+ %)(?! of them)", told)
+    table = it.result["page"]["tables"][0]
+    if "aborted" in table["columns"] and len(table["rows"]) == 1:
+        shares.append(table["rows"][0]["cells"][table["columns"].index("aborted")]["text"])
+    if shares:
+        yield len(set(shares)) == 1, f"{shares} in {told}"
+
+
+def stated_faults(phrases: list[str]) -> set[float]:
+    return {float(each) for each in re.findall(r" at ([\d.]+) s", ", ".join(phrases))}
+
+
+@law("11a", "the set-up line is true of the scenario as it ran")
+def true_setup(it: Case) -> Claims:
+    phrases = it.result["page"]["setup"]["phrases"]
+    sent = [each for each in recount.read_history(Path("run/history.jsonl")) if not each["part"]]
+    regions = {each["region"] for each in sent}
+    for phrase in phrases:
+        if said := re.fullmatch(r"([\d.]+) % writes.*", phrase):
+            share = fmean(each["kind"] in ("put", "insert") for each in sent)
+            yield abs(float(said[1]) / 100 - share) < 2 / sqrt(len(sent)), f"{phrase}: {share:.1%}"
+        elif said := re.fullmatch(r"([\d,]+) keys", phrase):
+            count, used = int(said[1].replace(",", "")), len({each["key"] for each in sent})
+            yield min(count, len(sent)) / 2 <= used <= count, f"{phrase}: {used} were used"
+        elif said := re.fullmatch(r"([\d,]+) requests/s", phrase):
+            end = min([it.result["duration"], *(each["from"] for each in it.result["faults"])])
+            count = sum(each["intended"] < end * 1e9 for each in sent)
+            yield (abs(float(said[1].replace(",", "")) * end - count) < 4 * sqrt(count) + end,
+                   f"{phrase}: {count} in {end} s")
+        elif phrase == "clients in every region":
+            yield regions == set(it.scenario["topology"]["regions"]), f"{phrase}: {regions}"
+        elif phrase.startswith("clients in "):
+            yield regions == set(re.split(", | and ", phrase[11:])), f"{phrase}: {regions}"
+    starts = {each["from"] for each in it.result["faults"][:1]}
+    yield starts <= stated_faults(phrases), f"{phrases} lack the fault at {starts} s"
+    if it.result["faults"]:
+        stored = it.rerun()["page"]["setup"]["phrases"]
+        yield starts <= stated_faults(stored), f"as a file, {stored} lack the fault at {starts} s"
+
+
+@law("11b", "a comparison states its fault, and a pattern treats its sides alike")
+def same_experiment(it: Case) -> Claims:
+    phrases = it.comparison["page"]["setup"]["phrases"]
+    starts = {each["from"] for each in it.result["faults"][:1]}
+    yield starts <= stated_faults(phrases), f"{phrases} lack the fault at {starts} s"
+    sides = [read_json(each) for each in Path("both").glob("*/scenario.json")]
+    thinks = {each["services"]["db"].get("think", "0s") for each in sides}
+    yield len(sides) == 2 and len(thinks) == 1, f"the sides think for {thinks}"
+    if "--pattern" in it.options:
+        yield any("think" in each for each in phrases), f"{phrases} lack the think time"
 
 
 @law("brief", "a finding takes at most three lines")
