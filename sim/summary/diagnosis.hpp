@@ -171,8 +171,8 @@ struct BlockedShards {
   FAULTLINE_FIELDS(service, kind, blocked, of, keys, requests, outage, unavailable, could_serve,
                    without_leader)
 
-  /// Whether all their keys were out throughout the outage, but for its edges.
-  bool were_all_out() const { return !(unavailable < 0.9 * keys); }
+  /// Whether all their keys were out for most of the outage. Elections end one by one.
+  bool were_all_out() const { return !(unavailable < 0.8 * keys); }
   Measured unavailable_keys() const { return were_all_out() ? keys : unavailable; }
 };
 

@@ -66,10 +66,16 @@ class Served(ProgramCase):
         self.assertGreater(during["availability"], 0.2)  # those sent in the last 3 s of 9
         self.assertEqual((during["served_fraction"], during["goodput"]), (0, 0))
 
-    def test_a_brief_pause_and_a_slow_store_only_delay_requests(self):
-        for fault in "--pause leader@5s+0.5s", "--slow db:300ms@5s+5s --set clients.timeout=5s":
-            phases = run(f"postgres --duration 15s {fault}")[1]["phases"]
-            self.assertEqual({each["served_fraction"] for each in phases.values()}, {1})
+    def test_a_brief_pause_serves_its_requests_in_the_run_but_not_in_its_phase(self):
+        phases = run("postgres --duration 15s --pause leader@5s+0.5s")[1]["phases"]
+        during = phases.pop("during pause db/leader")
+        self.assertEqual((during["availability"], during["served_fraction"]), (1, 0))
+        self.assertEqual({each["served_fraction"] for each in phases.values()}, {1})
+
+    def test_a_slow_store_only_delays_requests(self):
+        slow = "--slow db:300ms@5s+5s --set clients.timeout=5s"
+        phases = run(f"postgres --duration 15s {slow}")[1]["phases"]
+        self.assertEqual({each["served_fraction"] for each in phases.values()}, {1})
 
     def test_a_workload_that_is_always_slow_has_a_longer_deadline(self):
         clients = run("leader_follower:nodes=1 --duration 40s --set clients.timeout=30s "
