@@ -57,7 +57,7 @@ def draw(seed):
     # Where shards have their leaders in every region, no region has followers only.
     if store in SHARDABLE and "follower-minority" not in fault and dice.random() < 0.35:
         line += " --shards 2"
-    if dice.random() < 0.1:
+    if fault == "pause leader" and dice.random() < 0.5:
         line = line.replace(f"+{length}s", "+700ms")
     return line
 
