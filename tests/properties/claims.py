@@ -64,7 +64,8 @@ EXAMPLES = [
     ("7a brief", "zookeeper - --crash zone@5s+25s --load 100/s --duration 35s"),
 ]
 FILES = {
-    "closed.json": {"duration": "4s", "services": {"db": {"model": "raft", "work": "exponential(10ms)"}},
+    "closed.json": {"duration": "4s",
+                    "services": {"db": {"model": "raft", "work": "exponential(10ms)"}},
                     "workloads": {"clients": {"sessions": 50, "arrivals": {"closed": {}},
                                               "timeout": "20s"}}},
     "replayed.json": {"duration": "10s", "services": {"db": {"preset": "mysql"}},

@@ -128,6 +128,11 @@ class Levels(unittest.TestCase):
             self.assertEqual(done.returncode, 2)
             self.assertIn("repeatable_read", done.stderr)
 
+    def test_a_pattern_does_not_swap_a_store_for_another_model(self):
+        done = call("run tidb --pattern lost-update")
+        self.assertEqual(done.returncode, 2)
+        self.assertIn("transactions are modelled", done.stderr)
+
     def test_the_screen_names_the_anomaly_with_an_example(self):
         self.assertRegex(
             screen("mysql --pattern lost-update"),
