@@ -3,8 +3,8 @@
 
     claims.py PROGRAM [DRAWS [SEED]]
 
-Each draw is two designs and the options that they share. claims_laws.py and safety_laws.py have the
-laws. The output counts only the draws that a law applies to. Without DRAWS, the known hard cases
+Each draw is two designs and the options that they share. The files *_laws.py have the laws.
+ The output counts only the draws that a law applies to. Without DRAWS, the known hard cases
 run too. With DRAWS and no SEED, they run together with the whole tables of safety_laws.py.
 """
 import random
@@ -15,6 +15,7 @@ from pathlib import Path
 sys.path.append(str(Path(__file__).resolve().parents[1] / "support"))
 from program import scratch, write  # noqa: E402
 from claims_laws import LAWS, Case  # noqa: E402
+import counting_laws  # noqa: E402
 import safety_laws  # noqa: E402
 
 DEFAULT_DRAWS = 6
@@ -41,6 +42,8 @@ EXAMPLES = [
     ("11b", "postgres:serializable spanner --pattern transfer --duration 5s"),
     ("11b", "postgres mysql --pattern transfer --duration 5s"),
     ("11b", "etcd cassandra --crash leader@3s+3s --load 50/s --duration 10s"),
+    ("", "kafka+worker+postgres - --crash worker@5s+60s --load 50/s --duration 20s"),
+    ("", "quorum:ap,R=1,W=2 - --regions 3 --keys 10 --load 200/s --duration 10s"),
     ("2", "postgres - --keys hot --load 100/s --duration 5s"),
     ("2", "postgres:work=4ms - --load 100/s --duration 5s"),
     ("1a 3 7a brief", "postgres - --crash zone@10s+30s --duration 40s"),
@@ -123,7 +126,7 @@ def main() -> bool:
             for name, content in FILES.items():
                 write(name, content)
             case = Case(line)
-            for law in laws.split():
+            for law in f"{laws} {counting_laws.EVERYWHERE}".split():
                 claims = list(LAWS[law].claims(case))
                 applied[law] += bool(claims)
                 for evidence in [text for holds, text in claims if not holds][:1]:

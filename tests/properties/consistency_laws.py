@@ -153,7 +153,8 @@ def check_sums(result):
     for name, workload in result["workloads"].items():
         *phases, whole = workload["phases"].values()
         for metric in COUNTS + LOSSES + ["stale_reads", "lost_updates"]:
-            equal(sum(phase[metric] for phase in phases), whole[metric], f"{name}: {metric}")
+            counts = [phase[metric] for phase in phases if phase[metric] is not None]
+            equal(sum(counts) if counts else None, whole[metric], f"{name}: {metric}")
         for metric in COUNTS:
             for group in ("kinds", "regions"):
                 equal(sum(each[metric] for each in whole[group].values()), whole[metric],

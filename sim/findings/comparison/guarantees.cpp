@@ -117,9 +117,10 @@ void add_risk(const ComparedRuns& runs, const std::string& risk, const char* tit
         (!is_storeless && !run.services[run.measured.front().name].risks))
       return {};
     if (met(run) || !why(run).empty()) return 1;
-    const auto is_checked = [](const Workload& each) { return each.all().stale_reads.known(); };
-    return risk != "stale_reads" || std::ranges::any_of(run.workloads, is_checked) ? Measured(0)
-                                                                                   : Measured();
+    // A store's settings say nothing about the writes that wait for a consumer.
+    const auto consumes = [](const Service& each) { return !each.consumes.empty(); };
+    return risk == "stale_reads" && std::ranges::any_of(run.services, consumes) ? Measured()
+                                                                                : Measured(0);
   };
   if (!any_run(runs, [&](const Summary& run) {
         return at_risk(run).known() && !run.risk(risk).empty() && !met(run);

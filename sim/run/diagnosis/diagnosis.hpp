@@ -132,8 +132,7 @@ struct StaleSource {
   double share = 0;  ///< of the stale reads
   Kind kind = Kind::replica;
   EndpointId node = no_endpoint;  ///< if one answered all of them
-  bool filled_stale = false;    ///< of a cache: other stale reads came from the replicas behind it
-  bool unacknowledged = false;  ///< nearly none missed a write that had been acknowledged
+  bool filled_stale = false;  ///< of a cache: other stale reads came from the replicas behind it
   bool missed_while_down = false;     ///< most missed a write from a time when their node was down
   bool missed_while_cut_off = false;  ///< or when a partition kept it from its leader
   bool during_backlog = false;        ///< most began while an apply backlog grew or then drained

@@ -42,7 +42,7 @@ enum class StaleKind : std::uint8_t {
   deposed_leader,  ///< it did not know of its successor
   lost_writes,     ///< what the reads missed is lost, and not late
   clock,           ///< what they missed had a lower timestamp than an earlier write
-  dirty_reads      ///< what they missed was read, but never acknowledged, and is rolled back
+  dirty_reads      ///< only in stored results, which counted inverted reads as stale
 };
 constexpr auto names_of(StaleKind) {
   return std::array{"cache", "replica", "deposed_leader", "lost_writes", "clock", "dirty_reads"};

@@ -27,16 +27,6 @@ class Rollbacks {
           {write.invoked, write.completed,
            wrong_clock && !lost.by_failure ? StaleKind::clock : StaleKind::lost_writes});
     }
-    // Where acknowledged writes are lost too, reading only those would not have helped.
-    const StaleKind of_dirty_reads =
-        by_key_.empty() ? StaleKind::dirty_reads : StaleKind::lost_writes;
-    for (const OperationId id : run.recorder().losses(keeper).dirty_reads) {
-      const Operation read = history_.operations[id];
-      const Time written = history_.operations[writer_of(history_, read.observed)].invoked;
-      std::vector<Write>& writes = by_key_[read.key];
-      writes.insert(std::ranges::upper_bound(writes, written, {}, &Write::invoked),
-                    {written, read.completed, of_dirty_reads});
-    }
   }
 
   /// If the latest of them before the read is newer than what the read returned.
@@ -83,9 +73,8 @@ std::map<OwnerId, std::vector<Operation>> stale_reads_by_keeper(const Evidence& 
 
 /// What stale reads have missed: the writes that began after the one they saw, and before them.
 struct MissedWrites {
-  double unacknowledged = 0;  ///< reads that missed none that had been acknowledged
-  double while_down = 0;      ///< reads whose node was down at the first
-  double while_cut_off = 0;   ///< or cut off from its leader
+  double while_down = 0;     ///< reads whose node was down at the first
+  double while_cut_off = 0;  ///< or cut off from its leader
 };
 
 MissedWrites count_missed(const Run& run, OwnerId keeper, std::span<const Operation> reads,
@@ -97,27 +86,24 @@ MissedWrites count_missed(const Run& run, OwnerId keeper, std::span<const Operat
   };
   const RunHistory& history = run.history();
   const Service& store = *run.services()[keeper];
-  std::map<Key, std::vector<TimeWindow>> by_key;  // until each write was acknowledged
+  std::map<Key, std::vector<Time>> by_key;  // when each write began
   for (const Operation& read : reads) by_key[read.key];
   for (const Operation& write : history.operations) {
     if (write.written == nil || write.outcome == Outcome::failed) continue;
     if (const auto of_key = by_key.find(write.key); of_key != by_key.end())
-      of_key->second.push_back(
-          {write.invoked, write.outcome == Outcome::ok ? write.completed : never});
+      of_key->second.push_back(write.invoked);
   }
   MissedWrites missed;
   for (std::size_t i = 0; i < reads.size(); ++i) {
     const Operation& read = reads[i];
     const OperationId seen = writer_of(history, read.observed);
     const Time known = seen == nobody ? Time::min() : history.operations[seen].invoked;
-    const std::vector<TimeWindow>& writes = by_key[read.key];
-    auto later = std::ranges::upper_bound(writes, known, {}, &TimeWindow::from);
+    const std::vector<Time>& writes = by_key[read.key];
+    const auto later = std::ranges::upper_bound(writes, known);
     if (later != writes.end() && answers[i] != nullptr && answers[i]->service == keeper) {
-      if (!store.was_up(store.number_of(answers[i]->to), later->from)) ++missed.while_down;
-      if (was_cut_off(answers[i]->to, later->from)) ++missed.while_cut_off;
+      if (!store.was_up(store.number_of(answers[i]->to), *later)) ++missed.while_down;
+      if (was_cut_off(answers[i]->to, *later)) ++missed.while_cut_off;
     }
-    while (later != writes.end() && later->from < read.invoked && later->to > read.invoked) ++later;
-    if (later == writes.end() || later->to > read.invoked) ++missed.unacknowledged;
   }
   return missed;
 }
@@ -136,7 +122,6 @@ std::optional<StaleSource> find_stale_source(const Evidence& evidence, const Cha
   };
   std::map<std::tuple<OwnerId, OwnerId, StaleKind>, Share> shares;
   double all = 0;
-  std::set<OwnerId> unacknowledged;
   std::map<OwnerId, MissedWrites> missed;
   for (const auto& [keeper, reads] :
        stale_reads_by_keeper(evidence, workload, windows, count / max_reads + 1)) {
@@ -144,13 +129,8 @@ std::optional<StaleSource> find_stale_source(const Evidence& evidence, const Cha
     const Reigns reigns(evidence.run, keeper);
     const auto& backlog = evidence.run.recorder().backlogs(keeper).worst();
     const std::vector<const RequestSpan*> answers = ledger.sources(reads, keeper);
-    const bool has_unacknowledged =
-        evidence.run.recorder().losses(keeper).applied_unacknowledged > 0;
-    if (has_unacknowledged || !evidence.run.spans().empty())
+    if (!evidence.run.spans().empty())
       missed[keeper] = count_missed(evidence.run, keeper, reads, answers, reigns);
-    if (has_unacknowledged &&
-        missed[keeper].unacknowledged > 0.98 * static_cast<double>(reads.size()))
-      unacknowledged.insert(keeper);
     for (std::size_t i = 0; i < reads.size(); ++i) {
       const RequestSpan* answer = answers[i];
       if (answer == nullptr) continue;
@@ -183,7 +163,6 @@ std::optional<StaleSource> find_stale_source(const Evidence& evidence, const Cha
       kind,
       share.nodes.size() == 1 ? *share.nodes.begin() : no_endpoint,
       kind == StaleKind::cache && shares.contains({keeper, keeper, StaleKind::replica}),
-      unacknowledged.contains(keeper),
       2 * missed[keeper].while_down > share.reads,
       2 * missed[keeper].while_cut_off > share.reads,
       2 * share.during_backlog > share.reads};

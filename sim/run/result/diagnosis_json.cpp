@@ -459,7 +459,7 @@ class DiagnosisWriter {
     Json json =
         stale_source(source, episode.trigger, episode.from() + (episode.to() - episode.from()) / 2);
     json.update({{"behind", behind},
-                 {"unacknowledged", source.unacknowledged},
+                 {"unacknowledged", false},  // Format 1 has this key.
                  {"lag", or_null(source.lag)},
                  {"guarantee", guarantee}});
     return json;

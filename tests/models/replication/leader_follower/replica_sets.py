@@ -21,9 +21,8 @@ class UnacknowledgedWrites(Case):
         fault = cut("a", "app", **{"for": "40s"})
         self.play(cluster("mongodb", fault, client=client))
         self.between(30, self.service["dirty_reads"], 60)
-        self.assertEqual(pick(self.found["stale_reads"], "source.source", "source.share",
-                              "verdicts.model", "verdicts.violating"),
-                         ("dirty_reads", 1, "linearizable", ["db"]))
+        self.assertEqual(pick(self.found["consistency"], "dirty_reads", "model", "violating"),
+                         (self.service["dirty_reads"], "linearizable", ["db"]))
         self.assertEqual(self.db["lost_writes"], 0)
         self.assertNotIn("unacknowledged_writes_applied", self.service)
         self.play(cluster("mongodb", fault, client=client, read_uncommitted=False))
@@ -33,12 +32,12 @@ class UnacknowledgedWrites(Case):
 
     def test_reads_that_miss_only_what_was_never_acknowledged(self):
         fault = {"at": "10s", "for": "30s", "partition": [["db/0"], ["db/1"], ["db/2"]]}
-        for acks, missed in ("majority", True), (0, False):
+        for acks, is_stale in ("majority", False), (0, True):
             self.play(cluster("mongodb", fault, read_from="any", acks=acks,
                               client={"mix": {"put": 1, "get": 1}, "keys": {"count": 1}}))
-            self.assertEqual(any(each["source"]["unacknowledged"]
-                                 or each["source"]["source"] == "dirty_reads"
-                                 for each in self.found.every("stale_reads")), missed)
+            self.assertEqual(self.result["checks"]["linearizable"]["verdict"], "invalid")
+            during = list(self.result["workloads"]["users"]["phases"].values())[1]
+            self.assertEqual(during["stale_reads"] > during["inverted_reads"], is_stale)
 
     def test_a_write_concern_timeout_undoes_nothing(self):
         self.play(cluster("mongodb", {"at": "10s", "for": "20s", "crash": "db/1"},
@@ -137,7 +136,7 @@ class Reads(Case):
         verdicts = found(10**6)["consistency"]
         self.assertEqual(pick(verdicts, "holding", "promised"), (["db"], False))
         self.assertIn("(read_quorum)", verdicts["caveat"])
-        self.assertRegex(found(2)["stale_reads"]["source"]["because"],
+        self.assertRegex(found(2)["consistency"]["inverted_because"],
                          r"unfinished write.*\(read_quorum\)")
 
     def test_a_level_of_cassandra_is_said_to_override_on_partition(self):

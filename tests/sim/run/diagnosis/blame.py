@@ -237,7 +237,8 @@ class Reasons(ProgramCase):
         self.assertEqual(losses["db"]["cause"], "failover")
 
     def test_followers_that_were_down_are_not_stale_for_their_apply_delay(self):
-        found = findings_of(store("mongodb", crash("followers"), read_from="prefer_followers"))
+        found = findings_of(store("mongodb", crash("followers"), read_from="prefer_followers",
+                                  acks=0))
         self.assertIn("they missed writes while they were down",
                       found["stale_reads"]["source"]["because"])
 

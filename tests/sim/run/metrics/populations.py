@@ -122,7 +122,7 @@ class Resources(ProgramCase):
         self.assertGreater(peak, 3)
         self.assertEqual(result["services"]["app"]["peak_nodes"], peak)
         fixed, scaled = compare(f"lb+app {line}")["nodes"]
-        self.assertEqual(scaled - fixed, peak - 3 + 1)  # The autoscaler has a node of its own.
+        self.assertEqual(scaled - fixed, peak - 3)
 
 
 class Backlog(ProgramCase):

@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 """A number counts its whole population once, and what was not measured is null.
 
-    populations.py PROGRAM
+    counts.py PROGRAM
 """
 import csv
 import json
