@@ -3,9 +3,9 @@
 
     claims.py PROGRAM [DRAWS [SEED]]
 
-Each draw is two designs and the options that they share. The files *_laws.py have the laws.
- The output counts only the draws that a law applies to. Without DRAWS, the known hard cases
-run too. With DRAWS and no SEED, they run together with the whole tables of safety_laws.py.
+Each draw is two designs and the options that they share. The files *_laws.py have the laws. The
+output counts only the draws that a law applies to. Without DRAWS, the known hard cases run too.
+With DRAWS and no SEED, they run together with the whole tables of safety_laws.py.
 """
 import random
 import sys
