@@ -208,11 +208,13 @@ Outage Summary::longest_outage(const Workload& workload) const {
   Outage longest = workload.longest_outage();
   for (const Episode& each : diagnosis.episodes) {
     if (each.of != workload.name || !each.is(SymptomKind::errors) || !each.shards ||
-        each.shards->could_serve || each.symptom.outage > 0 ||
-        !(each.shards->outage > longest.length))
+        each.shards->could_serve || each.symptom.outage > 0)
       continue;
+    // A result from before 0.9 has only the length of the episode.
+    const Measured length = each.shards->outage.known() ? each.shards->outage : each.length;
+    if (!(length > longest.length)) continue;
     const Symptom& symptom = each.symptom;
-    longest = {each.shards->outage,
+    longest = {length,
                symptom.kinds.size() == 1 ? symptom.kinds[0] : each.shards->kind,
                symptom.sides.empty() ? symptom.regions : symptom.sides,
                workload.worst_phase().name,

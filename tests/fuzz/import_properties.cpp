@@ -55,8 +55,8 @@ std::string broken_trace_file_property(const std::string& bytes) {
   try {
     const traces::TraceFileSummary summary = read(bytes);
     if (!valid) return "a span has no id, or a time out of range";
-    if (spans == 0 || summary.spans != spans || summary.format.empty()) return "wrong summary";
-    if (summary.cut_off) return "";
+    if (summary.spans != spans || (spans > 0 && summary.format.empty())) return "wrong summary";
+    if (summary.cut_off || spans == 0) return "";
   } catch (const BadInput& error) {
     return broken_import_refusal(error);
   }

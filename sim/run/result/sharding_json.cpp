@@ -102,7 +102,7 @@ class ShardAnalyst {
       for (const Kind kind : {Kind(), Kind(each.kind)})
         logs.try_emplace({kind, shard}, requests.size() + 1).first->second.items.push_back(each);
     }
-    if (majority <= 0) return Json::object();
+    if (majority <= 0) return {{"outage", 0}};
     Outage longest;
     Kind kind;
     for (const auto& [group, log] : logs) {
@@ -396,7 +396,7 @@ Json blocked_shards_json(const Run& run, const Episode& episode) {
                                                            })},
       {"without_leader", leaderless}};
   if (episode.symptom.kind == Symptom::Kind::errors) json.update(analyst.outage_in(episode, hit));
-  if (json.value("outage", 1.0) == 0 && json["unavailable"] < 0.8 * keys)
+  if (json.value("outage", 1.0) == 0 && json.value("unavailable", keys) < 0.8 * keys)
     json["could_serve"] = true;
   return json;
 }

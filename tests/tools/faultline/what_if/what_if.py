@@ -168,10 +168,10 @@ class Questions(ProgramCase):
 
 
 class Charts(ProgramCase):
-    def test_a_read_of_all_replicas_is_never_stale(self):
-        rows = table(f"quorum:ap --regions 3 --keys 20 --x R=1,3 --series W=1,2 {LIGHT} "
+    def test_overlapping_quorums_have_no_stale_read(self):
+        rows = table(f"quorum:ap --regions 3 --keys 20 --x R=1,3 --series W=1,3 {LIGHT} "
                      "--y stale_reads")
-        self.assertEqual([float(row["value"]) > 0 for row in rows], [True, False, True, False])
+        self.assertEqual([float(row["value"]) > 0 for row in rows], [True, False, False, False])
         call(*f"plot quorum --x R=2,3 {LIGHT} --y stale_reads --out a.json".split())
         self.assertIn("no guarantee", " ".join(read_json("a.json")["title"]["subtitle"]))
 
