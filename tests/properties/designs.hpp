@@ -144,7 +144,7 @@ inline Json scenario_of(const Design& design, std::uint64_t seed) {
                    "between_zones": {{"latency": "1ms"}}}},
       "services": {{"s": {{"model": "{}", "on": ["dc/a", "dc/b", "dc/c"]{}}}{}}},
       "workloads": {{"w": {{"target": "{}", "mix": {}, "arrivals": {{"poisson": "100/s"}},
-                          "keys": {{"uniform": true, "count": 100000}}}}}}}})",
+                          "from": "dc/a", "keys": {{"uniform": true, "count": 100000}}}}}}}})",
       seed, design.model, after_comma(design.parameters), after_comma(design.behind), design.target,
       design.mix));
 }

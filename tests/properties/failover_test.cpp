@@ -16,14 +16,14 @@ namespace {
 using namespace std::chrono_literals;
 
 std::string three_zones(const std::string& services, const std::string& workload,
-                        const std::string& faults) {
+                        const std::string& faults, const char* from = "dc/a") {
   return fmt::format(R"({{"duration": "20s", "warmup": "2s", "settle": "2s",
       "topology": {{"regions": {{"dc": {{"zones": {{"a": 1, "b": 1, "c": 1, "front": 1}}}}}},
                    "within": {{"latency": "0.25ms"}}, "between_zones": {{"latency": "1ms"}}}},
       "services": {{{}}},
-      "workloads": {{"w": {{"arrivals": {{"constant": "100/s"}}, {}}}}},
+      "workloads": {{"w": {{"from": "{}", "arrivals": {{"constant": "100/s"}}, {}}}}},
       "faults": [{}]}})",
-                     services, workload, faults);
+                     services, from, workload, faults);
 }
 
 const char* const servers =
@@ -139,9 +139,9 @@ TEST_CASE("a workload that chooses the nearest node has it forward them") {
 }
 
 TEST_CASE("clients in a zone are near its nodes, and on its side of a partition") {
-  const WholeRun run(three_zones(R"("s": {"model": "microservice", "work": "0s", "on": "dc/c"})",
-                                 R"("target": "s", "from": "dc/c")",
-                                 R"({"at": "5s", "partition": [["dc/c"], ["dc/a", "dc/b"]]})"));
+  const WholeRun run(three_zones(
+      R"("s": {"model": "microservice", "work": "0s", "on": "dc/c"})", R"("target": "s")",
+      R"({"at": "5s", "partition": [["dc/c"], ["dc/a", "dc/b"]]})", "dc/c"));
   CHECK(unanswered(run) == 0);
   CHECK(median(run, "all") == close_to(0.0005, 0.02));
 }

@@ -238,6 +238,8 @@ check_questions() {
       88df4c64/25.json) edit "$1/questions/$file" 'j.services.redis.threads = 1' ;;
       88df4c64/30.json) edit "$1/questions/$file" \
         'Object.assign(j.services.rabbitmq, {replicas: 1, confirms: false, max_deliveries: 0})' ;;
+      # The same clients are now the default, and a list instead of equal shares.
+      */26.json) edit "$1/questions/$file" 'delete j.workloads.clients.from' ;;
       # MariaDB now has a preset of its own.
       bc7e1781/22.json) edit "$1/questions/$file" 'j.name = j.services.db.preset = "mariadb"' ;;
     esac
