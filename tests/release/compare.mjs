@@ -34,6 +34,8 @@ function keyPaths(value, at = '') {
   const below = Object.entries(value).flatMap(([key, member]) =>
     keyPaths(member, `${at}/${shared ? '*' : key}`),
   );
+  // The risk of inverted reads was one of stale reads until release 0.9.
+  if (at.endsWith('/risks') && 'inverted_reads' in value) below.push(`${at}/stale_reads`);
   return [at, ...below];
 }
 

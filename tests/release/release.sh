@@ -37,6 +37,9 @@ corrected+='run|printed.json|trials|large|comparison|sweep'  # overwritten write
 corrected+='|web|partial|design|cluster|driver|what-if|versus)$'  # replication lag is over time
 corrected+='|/versus$'  # requests that were held past a partition were not served in it
 corrected+='|/changed$'  # reads that nothing checked have no share of stale ones
+# A series of utilisation follows one host, and what was not measured is null.
+corrected+='|/(run|web|trials|comparison|design|large|partial|cluster|driver'
+corrected+='|what-if|chain|isolation|monotonic|tombstones|lock|resized)$'
 
 # What a correction has changed in the scenarios of 717e6c6c's questions, as JavaScript.
 declare -A corrected_question=([5.json]='db.lag = db.ship_delay; delete db.ship_delay'

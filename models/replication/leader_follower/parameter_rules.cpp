@@ -364,6 +364,8 @@ void LeaderFollower::settle(Parameters& parameters, const ServiceView& service, 
   if (parameters.read_from != ReadFrom::leader && parameters.sessions == Sessions::wait)
     out.reads_wait_for = "a replica to reach their session's last write (sessions)";
   out.reads_own_writes = parameters.keeps_sessions();
+  if (undoes_reads(parameters, service) && out.stale_because.empty())
+    out.inverted_because = reads_are_undone;
   if (parameters.lag &&
       (parameters.lags_in_replay() ? parameters.apply_delay : parameters.ship_delay))
     out.notes.emplace_back(parameters.lags_in_replay() ? "lag replaces apply_delay"

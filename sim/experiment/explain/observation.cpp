@@ -128,6 +128,8 @@ std::vector<Indicator> measure_counts(const Summary& run) {
   for (const auto& each : run.workloads) {
     add("lost_updates", "lost updates", each.name, each.all().lost_updates, true);
     add("write_skews", "write skews", each.name, each.all().numbers("write_skews"), true);
+    add("inverted_reads", "inverted reads", each.name, each.all().numbers("inverted_reads"),
+        each.all().stale_reads == 0);
   }
   for (const auto& each : run.services) {
     const auto& total = each.all().numbers;

@@ -34,7 +34,8 @@ Json results_of_check(const Run& run, const std::string& claim) {
   add(run_checkers(run));
   for (const auto& [service, workloads] : run.workloads_by_keeper()) {
     std::size_t stale = 0;
-    const auto count = [&](const ReadStaleness& read) { stale += read.stale() ? 1U : 0U; };
+    std::size_t inverted = 0;
+    const auto count = [&](const ReadStaleness& read) { ++(read.inverted ? inverted : stale); };
     const ConsistencyReport report =
         run.large() ? report_sampled_consistency(run, service, workloads, count)
                     : report_consistency(run, service, workloads);
@@ -43,7 +44,7 @@ Json results_of_check(const Run& run, const std::string& claim) {
         found.back()["verdict"] != "invalid")
       continue;
     if (report.stale_reads) std::ranges::for_each(*report.stale_reads, count);
-    found.back()["harm"] = harm_notes(run, service, stale);
+    found.back()["harm"] = harm_notes(run, service, stale, inverted);
   }
   return found;
 }

@@ -22,12 +22,14 @@ std::string promise_of_store(const Run& run, std::uint32_t store, const char* ri
 
 }  // namespace
 
-std::vector<std::string> harm_notes(const Run& run, std::uint32_t store, std::size_t stale_reads) {
+std::vector<std::string> harm_notes(const Run& run, std::uint32_t store, std::size_t stale_reads,
+                                    std::size_t inverted_reads) {
   const Losses& losses = run.recorder().losses(store);
   std::vector<std::string> harms;
   for (const auto& [count, name] :
        {std::pair(losses.writes.size(), "lost write"),
-        std::pair(losses.dirty_reads.size(), "dirty read"), std::pair(stale_reads, "stale read")}) {
+        std::pair(losses.dirty_reads.size(), "dirty read"), std::pair(stale_reads, "stale read"),
+        std::pair(inverted_reads, "inverted read")}) {
     if (count > 0) harms.push_back(wording::counted(static_cast<double>(count), name));
   }
   std::vector<std::string> notes;

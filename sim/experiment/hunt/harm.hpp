@@ -9,6 +9,7 @@
 namespace faultline {
 
 /// Lines for the hunt's answer about a store that was not linearizable in `run`.
-std::vector<std::string> harm_notes(const Run& run, std::uint32_t store, std::size_t stale_reads);
+std::vector<std::string> harm_notes(const Run& run, std::uint32_t store, std::size_t stale_reads,
+                                    std::size_t inverted_reads);
 
 }  // namespace faultline

@@ -175,6 +175,7 @@ class Analyst {
                                result["events"].size();
     result["engine"] = engine();
     analysis_.stale = std::move(stale_);
+    std::ranges::sort(analysis_.inverted);
     analysis_.tallies = std::move(tallies_);
     return std::move(analysis_);
   }
@@ -371,8 +372,10 @@ class Analyst {
   }
 
   void add_stale_read(const ReadStaleness& read) {
-    if (read.inverted)
+    if (read.inverted) {
+      analysis_.inverted.push_back(read.read);
       return for_each_tally_of(read.read, [](PhaseTally& tally) { ++tally.staleness.inverted; });
+    }
     stale_.resize(history_.operations.size());
     stale_[read.read] = true;
     const Operation& operation = history_.operations[read.read];

@@ -14,7 +14,7 @@ namespace {
 class ReplayPlanner {
  public:
   ReplayPlanner(const Run& run, const Analysis& analysis, StorePlan& plan)
-      : run_(run), stale_(analysis.stale), plan_(plan) {}
+      : run_(run), stale_(analysis.stale), inverted_(analysis.inverted), plan_(plan) {}
 
   void choose(const std::vector<std::uint16_t>& workloads, bool follows) {
     const std::uint32_t service = plan_.service;
@@ -88,7 +88,8 @@ class ReplayPlanner {
   }
 
   void offer_examples(StoredKey subject, const std::vector<FollowedOperation>& operations) {
-    if (std::ranges::none_of(operations, &FollowedOperation::anomalous)) return;
+    if (inverted_.empty() && std::ranges::none_of(operations, &FollowedOperation::anomalous))
+      return;
     FlatMap<Value, OperationId> writers;
     FlatMap<Value, std::vector<OperationId>> readers;
     for (const FollowedOperation& each : operations) {
@@ -109,14 +110,14 @@ class ReplayPlanner {
                std::pair(history_[newest_seen].observed, operation.completed))) {
         newest_seen = each.id;
       }
+      if (std::ranges::binary_search(inverted_, each.id) &&
+          history_[newest_seen].completed < operation.invoked) {
+        offer_stale_read(subject, {each.id, writer_of(history_[newest_seen].observed)},
+                         writer_of(operation.observed), newest_seen);
+      }
       if (!each.anomalous) continue;
       if (operation.reads()) {
-        const OperationId returned = writer_of(operation.observed);
-        offer_stale_read(subject, each, returned, nobody);
-        if (newest_seen != nobody && history_[newest_seen].completed < operation.invoked) {
-          offer_stale_read(subject, {each.id, writer_of(history_[newest_seen].observed)}, returned,
-                           newest_seen);
-        }
+        offer_stale_read(subject, each, writer_of(operation.observed), nobody);
       } else {
         const LostWrite& loss = *run_.recorder().losses(subject.service).find(operation.written);
         last_lost[loss.instead] = &loss;
@@ -126,7 +127,7 @@ class ReplayPlanner {
       offer_lost_write(subject, *loss, writer_of(instead), readers[instead]);
   }
 
-  /// `witness`: an earlier read that returned the write, which may not be acknowledged yet.
+  /// `witness`: of an inverted read, the earlier read that returned the unfinished write.
   void offer_stale_read(StoredKey subject, const FollowedOperation& stale, OperationId returned,
                         OperationId witness) {
     const Operation& read = history_[stale.id];
@@ -254,6 +255,7 @@ class ReplayPlanner {
   const Run& run_;
   const std::vector<Operation>& history_ = run_.history().in_memory().operations;
   const std::vector<bool>& stale_;
+  const std::vector<OperationId>& inverted_;
   StorePlan& plan_;
   Rank stale_rank_;
   Rank lost_rank_;
@@ -279,7 +281,8 @@ ReplayPlan plan_replay(const Run& run, const Analysis& analysis, bool follows_ke
   plan.shows_mechanisms = plan.has_shards;
   if (run.large()) return plan;
   for (const auto& [service, workloads] : run.workloads_by_keeper()) {
-    if (follows_key || !analysis.stale.empty() || !run.recorder().losses(service).writes.empty()) {
+    if (follows_key || !analysis.stale.empty() || !analysis.inverted.empty() ||
+        !run.recorder().losses(service).writes.empty()) {
       StorePlan& store = plan.slots[plan.store_count];
       store.service = service;
       ReplayPlanner(run, analysis, store).choose(workloads, follows_key);

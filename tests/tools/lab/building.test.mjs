@@ -73,7 +73,7 @@ test('build, overload, kill the cache, read why, and mend', async () => {
   assert.equal(await cores.getAttribute('placeholder'), '4');
   await cores.fill('8');
   await cores.press('Enter');
-  assert.match(await findings('mended'), /Availability stayed at 100 %/);
+  assert.match(await findings('mended'), /Availability stayed at 100 %|No request failed/);
 });
 
 test('a typed line opens and survives a reload, and the slider passes its capacity', async () => {

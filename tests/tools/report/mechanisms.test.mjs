@@ -151,11 +151,12 @@ test('a run without a report has only the diagram, with the append that came too
   }
 });
 
-test('where quorums overlap, the stale read follows a read that saw a write in flight', () => {
+test('where quorums overlap, an inverted read follows a read that saw a write in flight', () => {
   const db = {model: 'quorum', ...available, read_quorum: 1, write_quorum: 3, sloppy: false};
   const {stale_read: example, history} = simulate(db, {topology});
   const [first, second] = readsOf(example).map(({id}) => history[id]);
   assert.match(example.title, /after another read had returned/);
+  assert.match(textsOf(anomalyScene(example, size)).join(), /: inverted/);
   assert.ok(first.completed < second.invoked && first.observed[0] > second.observed[0]);
   assert.ok(example.messages.some((each) => fateOf(example, each) === 'arrives too late'));
 });

@@ -112,8 +112,7 @@ export function compareThroughput(runs, workload) {
 export function compareStaleness(runs, workload) {
   return overlaid(runs, linesOf(runs, ofWorkload(workload, 'stale_fraction')), {
     title: 'Stale reads over time',
-    subtitle:
-      'share of reads that missed a write which had completed, or been read, before they began',
+    subtitle: 'share of reads that missed a write which was acknowledged before they began',
     y: axisOfShares('stale reads', {domainMin: 0}),
     tooltipFormat: '.2%',
   });

@@ -11,8 +11,7 @@ export function staleReads(run, workload) {
   if (values.length === 0 || !phases.all.stale_reads) return null;
   return overTime({
     title: 'Stale reads over time',
-    subtitle:
-      'share of reads that missed a write which had completed, or been read, before they began',
+    subtitle: 'share of reads that missed a write which was acknowledged before they began',
     result: run.result,
     of: workload,
     values: withGaps(values, intervalOf(run)),

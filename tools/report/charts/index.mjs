@@ -148,7 +148,7 @@ function chartsOfTrials(all, result) {
     ...byPhase('phases-availability', 'no operations', workloads, (w) =>
       availabilityByPhase(trials, w),
     ),
-    ...byPhase('phases-staleness', 'no read was stale', workloads, (w) =>
+    ...byPhase('phases-staleness', 'no stale read was found', workloads, (w) =>
       stalenessInTime(trials.workloads[w].phases, overTrials(trials)),
     ),
     {name: 'promises', absent: 'nothing was checked', spec: promisesHeld(trials)},
@@ -328,16 +328,16 @@ function chartsOverTime(run) {
     ...ofFirst([episode], run.trials),
     ...ofAll(overlaid, run.trials),
     ...inAll('availability', 'no operations', workloads, (w) => availability(all, w)),
-    ...inAll('staleness', 'no read was stale', workloads, (w) => staleReads(all, w)),
+    ...inAll('staleness', 'no stale read was found', workloads, (w) => staleReads(all, w)),
     ...inFirst('consistency', 'no consistency check applies', services, (s) => hierarchy(run, s)),
     ...inAll('diverged-keys', 'replicas never differed when sampled', services, (s) =>
       divergedKeys(all, s),
     ),
-    ...inAll('staleness-in-time', 'no read was stale', workloads, (w) => stalenessOverTime(all, w)),
+    ...inAll('staleness-in-time', 'no stale read was found', workloads, (w) => stalenessOverTime(all, w)),
     ...(run.trials
       ? [] // that of all trials is there
       : ofFirstTimes(
-          entries('phases-staleness', 'no read was stale', workloads, (w) =>
+          entries('phases-staleness', 'no stale read was found', workloads, (w) =>
             stalenessInTime(
               firstTimes(run.result.workloads[w].phases, run.result.faults),
               'one trial',

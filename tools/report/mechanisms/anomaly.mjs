@@ -225,7 +225,7 @@ function draw(example, size) {
     const {kind, lane, version, anomalous, outcome} = operation;
     const text =
       kind === 'get'
-        ? `read returns ${versionName(version)}${anomalous ? ': stale' : ''}`
+        ? `read returns ${versionName(version)}${anomalous ? `: ${flawOfRead(example)}` : ''}`
         : `write ${versionName(version)}${outcome === 'ok' ? ': ok' : ''}${anomalous ? ', later lost' : ''}`;
     const fill = anomalous ? colours.bad : kind === 'get' ? colours.read : colours.write;
     scene.operation(operation, text, fill, lane === lanes[0].name ? -1 : 1);
@@ -243,6 +243,12 @@ function draw(example, size) {
     );
   }
   return scene;
+}
+
+/** The example of an inverted read has the earlier read too. @param {Json} example */
+function flawOfRead({operations}) {
+  const reads = operations.filter((/** @type {Json} */ each) => each.kind === 'get');
+  return reads.length > 1 ? 'inverted' : 'stale';
 }
 
 const [minStep, maxStep, maxZoom] = [38, 85, 1.1];
@@ -268,9 +274,10 @@ export function anomalySlide({mechanisms}, kind, {width, height}) {
   const zoom = Math.min(maxZoom, width / 560, height / heightOf(example.lanes.length, minStep));
   const scene = draw(example, {width: width / zoom, height: height / zoom}).zoom(zoom);
   const written = versionName(writeOf(example.operations).version);
+  const flaw = flawOfRead(example) === 'stale' ? 'A stale' : 'An inverted';
   const title =
     kind === 'stale_read'
-      ? `A stale read: a client misses the write of ${written}`
+      ? `${flaw} read: a client misses the write of ${written}`
       : `A lost write: ${written} is acknowledged, then lost`;
   return {title, layer: chartOf(scene).layer};
 }

@@ -10,7 +10,8 @@ import unittest
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[3] / "support"))
-from program import Findings, ProgramCase, call, output, read_json, result_of  # noqa: E402
+from program import (Findings, ProgramCase, call, output, read_json, result_of,  # noqa: E402
+                     unwrapped)
 
 
 def run(line, command="run"):
@@ -80,6 +81,11 @@ class StaleReads(ProgramCase):
             fields = Findings(result)["consistency"]
             self.assertEqual(fields["inverted_reads"], whole["inverted_reads"])
             self.assertIn("read_repair", fields["inverted_because"])
+
+    def test_explain_cures_inverted_reads(self):
+        line = "quorum:ap,R=1,W=3 --regions 3 --keys 10 --load 100/s --duration 10s -j 1"
+        self.assertRegex(unwrapped(output("explain", *line.split(), "--no-report")),
+                         r"read_repair async \S+ blocking.*inverted reads")
 
 
 class Populations(ProgramCase):

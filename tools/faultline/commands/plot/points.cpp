@@ -187,23 +187,29 @@ void add_stored_sweep(PlotPoints& points, const std::string& folder, const PlotO
     point.summary = std::move(summary);
     points.all.push_back(std::move(point));
   };
-  constexpr std::uint64_t max_gaps = 1000;
+  // A point without a result leaves a gap. A search skips points on purpose.
+  const bool is_search = !plan.question().is_null();
   const std::size_t before = points.all.size();
+  std::uint64_t gaps_left = is_search ? 0 : 1000;
+  std::uint64_t next = 1;
+  const auto add_gaps_until = [&](std::uint64_t end) {
+    for (; next < end && gaps_left > 0; ++next, --gaps_left)
+      add(next, plan.base(), {{"workloads", Json::object()}});
+    next = end + 1;
+  };
   std::uint64_t done = 0;
-  std::uint64_t missing = 0;
-  Statement row = tables.prepare("SELECT status, summary FROM points WHERE point = ?");
-  for (std::uint64_t number = 1; number <= plan.points(); ++number, row.reset()) {
-    const std::string status = row.bind(1, number).step() ? row.text(0) : "";
-    if (status == "done") {
-      ++done;
-      add(number, plan.scenario(number), stored_json(row.text(1), tables.path()));
-    } else if (status != "left out" && plan.question().is_null() && ++missing <= max_gaps) {
-      // A point without a result leaves a gap. A search skips points on purpose.
-      add(number, plan.base(), {{"workloads", Json::object()}});
-    }
+  std::uint64_t missing = plan.points();
+  Statement row = tables.prepare(
+      "SELECT point, status, summary FROM points WHERE status IN ('done', 'left out') ORDER BY 1");
+  for (; row.step(); --missing) {
+    add_gaps_until(row.whole(0));
+    if (row.text(1) != "done") continue;
+    ++done;
+    add(row.whole(0), plan.scenario(row.whole(0)), stored_json(row.text(2), tables.path()));
   }
+  add_gaps_until(plan.points() + 1);
   if (done == 0) points.all.resize(before);
-  if (missing == 0) return;
+  if (missing == 0 || is_search) return;
   points.caveats.push_back(
       fmt::format("an unfinished sweep, with {} of {} points", done, done + missing));
   console().warn(fmt::format("{} lacks {}. To finish it: faultline sweep --resume --out {}{}",
