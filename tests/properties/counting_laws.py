@@ -3,7 +3,6 @@
 They are written as those of claims_laws.py are, and apply to any case.
 """
 from collections import defaultdict
-from math import isclose
 from pathlib import Path
 
 import recount
@@ -18,15 +17,16 @@ def series_average(it: Case) -> Claims:
     rows = [row for row in read_csv("run/timeseries.csv")
             if row["scope"] == "service" and first["from"] <= float(row["time"]) < first["to"]]
     steps = sorted({float(row["time"]) for row in rows})
-    sums = defaultdict(float)
+    series = defaultdict(list)
     for row in rows:
-        sums[row["name"], row["metric"]] += float(row["value"])
-    for (name, metric), total in sums.items():
+        series[row["name"], row["metric"]].append(float(row["value"]))
+    for (name, metric), values in series.items():
+        mean = sum(values) / len(steps)
         whole = it.result["services"][name]["phases"][first["name"]].get(metric)
         if metric.endswith("_utilisation") and whole and not first["faults"] and len(steps) > 10:
-            # An interval at each end may lie partly outside the phase.
-            yield (isclose(total / len(steps), whole, rel_tol=0.01 + 2 / len(steps)),
-                   f"{metric} of {name} is {whole}, and its series {total / len(steps)}")
+            # The work of one interval may lie on either side of the phase's edge.
+            yield (abs(mean - whole) <= 0.001 * whole + max(values) / len(steps),
+                   f"{metric} of {name} is {whole}, and its series {mean}")
 
 
 @law("mean", "a mean counts what its percentiles count")

@@ -163,8 +163,8 @@ const requestsOfClaims = (scenarios, sections) => [
   ...scenarios.map((scenario) => ({run: [scenario], withFolder: false})),
   ...sections
     .flatMap(({changes}) => changes)
-    .flatMap((button) =>
-      button.expected.map(({template}) => ({run: runOf(button), withFolder: needsSeries(template)})),
+    .flatMap((each) =>
+      each.expected.map(({template}) => ({run: runOf(each), withFolder: needsSeries(template)})),
     ),
 ];
 

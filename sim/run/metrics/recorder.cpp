@@ -335,7 +335,7 @@ void Recorder::enter_phase(std::size_t phase) {
   for (Service* service : services_) service->settle_accounts();
   for (std::size_t service = 0; service < services_.size(); ++service) {
     account_leaderless(service, simulation_.queue().now());
-    loads_[service].restart();
+    loads_[service].begin_phase(simulation_.queue().now());
     if (services_[service]->monitor() == nullptr) sample_levels(service, std::nullopt);
     Traffic now = traffic(service);
     if (ServiceTally* tally = current(service)) {

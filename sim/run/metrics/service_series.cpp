@@ -13,14 +13,12 @@ ServiceLoadSeries::ServiceLoadSeries(const Service& service) : service_(&service
   cold_sort(nodes_, {}, [](const Node& node) { return node.endpoint->host(); });
 }
 
-void ServiceLoadSeries::restart() {
-  for (Node& node : nodes_) node.behind = {};
-}
-
 void ServiceLoadSeries::close_interval(Time at, Duration length, Series& series) {
   constexpr std::array metrics{"cpu_utilisation", "disk_utilisation", "thread_utilisation"};
-  if (std::ranges::any_of(nodes_, [at](const Node& node) { return node.endpoint->since() > at; }))
-    restart();
+  const auto has_changed = [at](const Node& node) { return node.endpoint->since() > at; };
+  if (phase_began_ >= at || std::ranges::any_of(nodes_, has_changed)) {
+    for (Node& node : nodes_) node.behind = {};
+  }
   std::uint64_t requests = 0;
   Duration cpu{0};  // of the service's nodes on one host
   Duration disk{0};
@@ -28,8 +26,9 @@ void ServiceLoadSeries::close_interval(Time at, Duration length, Series& series)
   for (std::size_t i = 0; i < nodes_.size(); ++i) {
     const auto note = [&](std::size_t resource, double busy, double capacity) {
       double& behind = nodes_[i].behind.at(resource);
-      if (busy > 0) behind -= std::min(1.0, busy / capacity);
-      shown.at(resource) = std::max(shown.at(resource), -behind);
+      if (busy > 0) behind -= busy / capacity;
+      // A job is metered when it ends. What exceeds the interval counts in the next one.
+      shown.at(resource) = std::max(shown.at(resource), std::min(-behind, 1.0));
     };
     const Endpoint& endpoint = *nodes_[i].endpoint;
     requests += endpoint.requests_taken();

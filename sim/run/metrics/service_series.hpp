@@ -23,8 +23,7 @@ class ServiceLoadSeries {
 
   /// Adds the interval that began at `at` and ends now.
   void close_interval(Time at, Duration length, Series& series);
-  /// Forgets which host has been busiest.
-  void restart();
+  void begin_phase(Time at) { phase_began_ = at; }
 
  private:
   using Utilisations = std::array<double, 3>;
@@ -37,6 +36,7 @@ class ServiceLoadSeries {
   const Service* service_;
   std::vector<Node> nodes_;  ///< by host
   std::uint64_t requests_ = 0;
+  Time phase_began_{};
   std::array<bool, 3> was_used_{};
 };
 

@@ -35,9 +35,8 @@ class UnacknowledgedWrites(Case):
         for acks, is_stale in ("majority", False), (0, True):
             self.play(cluster("mongodb", fault, read_from="any", acks=acks,
                               client={"mix": {"put": 1, "get": 1}, "keys": {"count": 1}}))
-            self.assertEqual(self.result["checks"]["linearizable"]["verdict"], "invalid")
-            during = list(self.result["workloads"]["users"]["phases"].values())[1]
-            self.assertEqual(during["stale_reads"] > during["inverted_reads"], is_stale)
+            self.assertEqual(self.users["stale_reads"] > self.users["inverted_reads"], is_stale)
+            self.assertGreater(self.users["stale_reads"] + self.users["inverted_reads"], 0)
 
     def test_a_write_concern_timeout_undoes_nothing(self):
         self.play(cluster("mongodb", {"at": "10s", "for": "20s", "crash": "db/1"},

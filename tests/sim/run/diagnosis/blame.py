@@ -238,7 +238,7 @@ class Reasons(ProgramCase):
 
     def test_followers_that_were_down_are_not_stale_for_their_apply_delay(self):
         found = findings_of(store("mongodb", crash("followers"), read_from="prefer_followers",
-                                  acks=0))
+                                  acks=0, users={"arrivals": {"constant": "200/s"}}))
         self.assertIn("they missed writes while they were down",
                       found["stale_reads"]["source"]["because"])
 
