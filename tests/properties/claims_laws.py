@@ -347,7 +347,7 @@ def parts_add_up(it: Case) -> Claims:
     phases = {name: each for name, each in workload["phases"].items() if name != "all"}
     for parts in filter(None, [phases, *map(whole.get, ["kinds", "regions", "sides"])]):
         for key in ("operations", "ok", "failed", "unknown", "stale_reads", "rolled_back_writes"):
-            counts = [each[key] for each in parts.values() if key in each]
+            counts = [each[key] for each in parts.values() if each.get(key) is not None]
             yield not counts or sum(counts) == whole[key], f"{key}: {counts} of {whole[key]}"
     for each in it.found.every("episode"):
         counts = [cause["affected"] for cause in each.get("causes", [])]
