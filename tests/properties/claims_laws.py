@@ -42,7 +42,7 @@ def clients(result: Json) -> Json:
 
 
 def lost_writes(result: Json) -> int:
-    return clients(result)["rolled_back_writes"] + clients(result)["discarded_writes"]
+    return sum(clients(result)[key] or 0 for key in ("rolled_back_writes", "discarded_writes"))
 
 
 def compare(out: str, *words: str) -> Json:
