@@ -47,7 +47,7 @@ touch mocked/a.cpp
 git -C mocked init -q && git -C mocked add a.cpp tools/test
 ci() { env PATH="$work/mocked/bin:$PATH" CHROMIUM=/bin/true "$@" mocked/tools/test --ci; }
 for jobs in "" 1; do  # with and without the memory for steps in the background
-  expect 0 'all 17 steps passed \(0 not run' ci JOBS=$jobs
+  expect 0 'all 18 steps passed \(0 not run' ci JOBS=$jobs
   expect 1 'FAILED: JavaScript and Python lint \(' ci JOBS=$jobs FAIL='lint js'
   expect 1 'FAILED: g\+\+ build \(' ci JOBS=$jobs FAIL='--build build-gcc'
   expect 1 'FAILED: tests, sanitized tests \(' ci JOBS=$jobs FAIL=ctest

@@ -21,6 +21,8 @@ DEFAULT_DRAWS = 10
 EXAMPLES = {
     "1b": "mongodb --crash 1",
     "2": "multi_paxos --partition follower-minority",
+    "2 1a": "cassandra:QUORUM --partition partial@6s+25s --duration 50s --seed 170 --regions 3",
+    "6a 4b": "cassandra --partition one-way@6s+45s --duration 70s --seed 186",
     "2b": "mongodb --shards 3 --crash 1",
     "2b 1a": "redis-cluster --crash 2@10s+20s",
     "2b 3b": "dynamodb --crash zone",

@@ -90,6 +90,7 @@ def same_class(it):
 def outages_are_reported(it):
     outages = it.workload["outages"] + it.workload["side_outages"]
     for place, requests in {"all places": it.requests, **it.places}.items():
+        requests = requests + it.answers_that_may_be_in(place)
         for kind in None, *sorted({each["kind"] for each in requests}):
             length = longest_unserved([each for each in requests if kind in (None, each["kind"])])
             if length > OUTAGE:

@@ -39,7 +39,9 @@ def longest_unserved(requests):
     answers = sorted(each["ended"] for each in requests if each["ok"])
     gaps = defaultdict(list)
     for each in requests:
-        gaps[bisect_right(answers, each["sent"])].append(each["sent"])
+        # A prompt answer shows nothing about the time in which nobody asked.
+        if not each["ok"] or each["ended"] - each["sent"] > 1:
+            gaps[bisect_right(answers, each["sent"])].append(each["sent"])
     return max((max(gap) - min(gap) for gap in gaps.values() if len(gap) >= ENOUGH), default=0)
 
 
@@ -69,6 +71,12 @@ class WhatIf:
                 if "/" in place:
                     found[place].append(each)
         return found
+
+    def answers_that_may_be_in(self, zone):
+        """The answered requests of the sessions in its region whose zone is unknown."""
+        workload, = self.scenario["workloads"].values()
+        return [each for each in self.requests if each["session"] >= workload["sessions"]
+                and each["ok"] and zone.startswith(each["region"] + "/")]
 
     def ask(self, command, *words):
         return output(command, self.store, *words, *self.options)

@@ -74,18 +74,22 @@ std::map<OwnerId, std::vector<Operation>> stale_reads_by_keeper(const Evidence& 
 /// What stale reads have missed: the writes that began after the one they saw, and before them.
 struct MissedWrites {
   double while_down = 0;     ///< reads whose node was down at the first
-  double while_cut_off = 0;  ///< or cut off from its leader
+  double while_cut_off = 0;  ///< or cut off from its leader, or without one from a replica
 };
 
 MissedWrites count_missed(const Run& run, OwnerId keeper, std::span<const Operation> reads,
                           const std::vector<const RequestSpan*>& answers, const Reigns& reigns) {
-  const auto was_cut_off = [&](EndpointId node, Time at) {
-    const EndpointId leader = reigns.leaders_around(node, at).first;
-    return leader != no_endpoint && run.injector().was_cut(run.world().endpoint(leader).host(),
-                                                           run.world().endpoint(node).host(), at);
-  };
   const RunHistory& history = run.history();
   const Service& store = *run.services()[keeper];
+  const auto was_cut_off = [&](EndpointId node, Key key, Time at) {
+    const auto was_cut_from = [&](EndpointId peer) {
+      return peer != no_endpoint && run.injector().was_cut(run.world().endpoint(peer).host(),
+                                                           run.world().endpoint(node).host(), at);
+    };
+    if (run.recorder().led(keeper)) return was_cut_from(reigns.leaders_around(node, at).first);
+    return std::ranges::any_of(store.replica_nodes(key, store.copy_of(store.number_of(node))),
+                               was_cut_from);
+  };
   std::map<Key, std::vector<Time>> by_key;  // when each write began
   for (const Operation& read : reads) by_key[read.key];
   for (const Operation& write : history.operations) {
@@ -102,7 +106,7 @@ MissedWrites count_missed(const Run& run, OwnerId keeper, std::span<const Operat
     const auto later = std::ranges::upper_bound(writes, known);
     if (later != writes.end() && answers[i] != nullptr && answers[i]->service == keeper) {
       if (!store.was_up(store.number_of(answers[i]->to), *later)) ++missed.while_down;
-      if (was_cut_off(answers[i]->to, *later)) ++missed.while_cut_off;
+      if (was_cut_off(answers[i]->to, read.key, *later)) ++missed.while_cut_off;
     }
   }
   return missed;

@@ -36,7 +36,8 @@ row() {
 expect 0 compare "$scenarios"/cap/{quorum,leader-follower}-{cp,ap}.json --out cap
 fits
 sed -i '$d; /share of requests served/,/^$/d' out  # the limit is one of text, not of the timeline
-(( $(wc -l < out) <= 28 )) || complain "the comparison has $(wc -l < out) lines"
+(( $(sed '1,/^$/d' out | wc -l) <= 26 && $(sed '/^$/,$d' out | wc -l) <= 2 )) ||
+  complain "the comparison has $(wc -l < out) lines, with its set-up"
 finding cap/findings.json first trade_off 'f.runs.join() === "quorum-cp,leader-follower-cp"'
 row cap/findings.json "read p50 without faults" 'v[1] >= 0.0005 && v[1] < 0.0006'
 never_says "monotonic reads"

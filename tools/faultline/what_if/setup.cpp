@@ -85,7 +85,7 @@ std::pair<std::map<OperationKind, double>, KeySettings> requests_of(
 
 std::vector<std::string> fault_phrases(const Scenario& scenario) {
   constexpr std::size_t max_listed = 3;
-  constexpr std::size_t max_target = 60;
+  constexpr std::size_t max_target = 40;
   std::vector<std::string> phrases;
   std::set<std::string> kinds;
   for (const FaultSettings& each : scenario.faults) {
