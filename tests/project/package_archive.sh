@@ -8,7 +8,7 @@ trap 'echo "package_archive: failed at line $LINENO: $BASH_COMMAND"' ERR
 build=$(readlink -f "${1:?usage: tests/project/package_archive.sh BUILD-FOLDER}")
 tests=$(dirname "$(readlink -f "$0")")/..
 if (( $(id -u) != 0 )) || [[ $(ldd "$(node -p process.execPath)") == *libnode* ]]; then
-  echo "package_archive: skipped: needs root and a self-contained Node.js (docs/start/install.md)"
+  echo "package_archive: skipped: needs root and a self-contained Node.js (see packaging.md)"
   exit 77
 fi
 work=$(mktemp -d)

@@ -8,7 +8,7 @@ trap 'echo "wheel: failed at line $LINENO: $BASH_COMMAND"' ERR
 build=$(readlink -f "${1:?usage: tests/project/wheel.sh BUILD-FOLDER}")
 tree=$(dirname "$(readlink -f "$0")")/../..
 if [[ $(ldd "$(node -p process.execPath)") == *libnode* ]]; then
-  echo "wheel: skipped: needs a self-contained Node.js (docs/start/install.md)"
+  echo "wheel: skipped: needs a self-contained Node.js (docs/internals/packaging.md)"
   exit 77
 fi
 work=$(mktemp -d)
