@@ -83,6 +83,7 @@ test('a typed line opens and survives a reload, and the slider passes its capaci
   await type('lb+app+redis+postgres --load 20/s --open');
   await findings();
   await page.reload();
+  await page.waitForSelector('body[data-state=done]');
   await findings();
   assert.ok(20 * 10 ** (await slider('Load').getAttribute('max')) > 2900);
 });
