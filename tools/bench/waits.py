@@ -8,13 +8,13 @@ PROGRAM may be the launcher of the WebAssembly module. Exit status 1 if a limit 
 
 import functools
 import json
-import os
 import statistics
 import subprocess
 import sys
 import tempfile
 from pathlib import Path
 
+from faultline_report import cpu_seconds
 from growth import Json
 from table import print_table
 
@@ -73,16 +73,12 @@ def faults(count: int) -> Json:
                        for i in range(count)]}
 
 
-def cpu_seconds(program: Path, folder: str, line: str) -> float:
-    """The median of three runs, or one run of over two seconds. Raises if the command fails."""
+def median_seconds(program: Path, folder: str, line: str) -> float:
+    """The median of five runs, or one run of over two seconds. Raises if the command fails."""
+    words = [Path(folder, word) if Path(folder, word).exists() else word for word in line.split()]
     times: list[float] = []
-    while len(times) < 3 and sum(times[:1]) < 2:
-        before = sum(os.times()[2:4])
-        with tempfile.TemporaryDirectory() as out:
-            words = [f"{out}/{word}" if word.startswith("out") else word for word in line.split()]
-            subprocess.run([program, *words], cwd=folder, capture_output=True, check=True,
-                           text=True)
-        times.append(sum(os.times()[2:4]) - before)
+    while len(times) < 5 and sum(times[:1]) < 2:
+        times.append(cpu_seconds(str(program), *words))
     return statistics.median(times)
 
 
@@ -102,7 +98,7 @@ def check_limits(program: Path, words: list[str] | None = None) -> list[list[str
                for line, size in TENFOLD]
     with tempfile.TemporaryDirectory() as folder:
         write_inputs(program, folder)
-        seconds = functools.cache(functools.partial(cpu_seconds, program, folder))
+        seconds = functools.cache(functools.partial(median_seconds, program, folder))
         for line, other, most in RATIOS + tenfold:
             if words and not any(word in line for word in words):
                 continue
@@ -111,7 +107,7 @@ def check_limits(program: Path, words: list[str] | None = None) -> list[list[str
                 rows.append([line, f"{ratio:.2f} ({seconds(line):.2f} s)", f"<= {most}",
                              "pass" if ratio <= most else "MISS"])
             except subprocess.CalledProcessError as error:
-                rows.append([line, "", "", error.stderr.strip().rpartition("\n")[2]])
+                rows.append([line, "", "", f"exit status {error.returncode}"])
     return rows
 
 

@@ -11,6 +11,10 @@ namespace {
 
 TcpStream& stream_of(const TransportRef& stream) { return static_cast<TcpStream&>(*stream.get()); }
 
+std::uint64_t pair_of(EndpointId from, EndpointId to) {
+  return std::uint64_t{index_of(from)} << 32U | index_of(to);
+}
+
 }  // namespace
 
 void TcpLayer::PooledConnection::close() const {
@@ -90,7 +94,7 @@ void TcpLayer::send(MessagePacket& message) {
 }
 
 TcpLayer::Link& TcpLayer::link(EndpointId from, EndpointId to, Duration timeout) {
-  Link& link = links_[{from, to}];
+  Link& link = links_[pair_of(from, to)];
   if (link.stream.get() == nullptr) {
     link.stream = TransportRef(new TcpStream(*this, from, to, TcpStream::Use::shared, timeout));
     if (TcpStream* const opposite = find(to, from)) opposite->pair_with(stream_of(link.stream));
@@ -99,7 +103,7 @@ TcpLayer::Link& TcpLayer::link(EndpointId from, EndpointId to, Duration timeout)
 }
 
 TcpStream* TcpLayer::find(EndpointId from, EndpointId to) const {
-  const auto found = links_.find({from, to});
+  const auto found = links_.find(pair_of(from, to));
   return found == links_.end() ? nullptr : static_cast<TcpStream*>(found->second.stream.get());
 }
 

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "sim/components/transport/tcp_settings.hpp"
+#include "sim/core/flat_map.hpp"
 #include "sim/model/endpoint.hpp"
 
 namespace faultline {
@@ -89,7 +90,7 @@ class TcpLayer final : public Transport {
   const bool watches_paths_;
   const std::vector<std::optional<TcpSettings>> services_;
   const std::vector<std::uint32_t> service_of_;
-  std::map<std::pair<EndpointId, EndpointId>, Link> links_;
+  FlatMap<std::uint64_t, Link> links_;  ///< by the pair of its ends
   std::map<std::pair<EndpointId, EndpointId>, std::uint64_t> closed_;
   std::map<std::pair<EndpointId, EndpointId>, std::vector<PooledConnection>> idle_;
   std::map<const TcpStream*, TransportRef> impaired_;  ///< the streams that send packets now

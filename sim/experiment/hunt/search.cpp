@@ -80,6 +80,7 @@ class Hunt {
 
  private:
   static constexpr std::uint64_t max_read_backs = 50;
+  static constexpr std::size_t max_runs_per_job = 16;  // in one batch
 
   struct Broken {
     Json scenario;
@@ -259,8 +260,11 @@ class Hunt {
   std::optional<Broken> first_broken(std::size_t count,
                                      const std::function<Json(std::size_t)>& candidate) {
     for (std::size_t next = 0; next < count;) {
+      // A batch waits for its slowest run, so batches grow while nothing is found.
+      const std::size_t size =
+          std::clamp(next / 4, options_.jobs, max_runs_per_job * options_.jobs);
       std::vector<Json> batch;
-      while (batch.size() < options_.jobs && next < count) batch.push_back(candidate(next++));
+      while (batch.size() < size && next < count) batch.push_back(candidate(next++));
       std::vector<Json> runs = batch;
       for (Json& each : runs) each = prepared(each);
       std::vector<HuntFinding> findings = runner_.simulate(runs, test_, is_reporting_);

@@ -221,27 +221,27 @@ int film_into(const Scenario& scenario, const std::string& folder, Progress& pro
   return filmed == exit_ok ? add_sequence(scenario, folder, progress) : filmed;
 }
 
-RunEnd run_into(const Scenario& scenario, const std::string& out, RunFiles files,
-                Progress& progress, bool history, Time until, const FrameListener& on_frame,
-                bool reruns, Mechanisms mechanisms, const std::function<void()>& on_result) {
+RunEnd run_into(const Scenario& scenario, const std::string& out, const RunRequest& request,
+                Progress& progress) {
+  const RunFiles files = request.files;
   prepare_folder(out);
   const SharedStatus shared;
   RunStatus& state = *shared;
   // A stream's reader waits for the result, and without the history has no use for a witness.
-  const bool films =
-      files >= RunFiles::all && (history || !on_frame || mechanisms == Mechanisms::always);
+  const bool films = files >= RunFiles::all && (request.history || !request.on_frame ||
+                                                request.mechanisms == Mechanisms::always);
   const AmongProcesses<ReplayPlan> plan;
   auto bar = progress.stage(scenario.name);
   bar->warn_if_slow("lower --load or --duration, or press Ctrl-C for the result so far");
   const int status = in_child(
       [&] {
         const bool checks_orders = files != RunFiles::screen || !scenario.expectations.empty();
-        const auto attributor = reruns ? make_attributor(scenario) : nullptr;
+        const auto attributor = request.reruns ? make_attributor(scenario) : nullptr;
         report_run_to(state);
         WatchedRun watched(
             scenario, files == RunFiles::messages ? std::optional(FilmSettings{}) : std::nullopt);
-        if (on_frame) stream_frames(watched.run(), on_frame);
-        Run& run = watched.simulate_until_interrupted(until);
+        if (request.on_frame) stream_frames(watched.run(), request.on_frame);
+        Run& run = watched.simulate_until_interrupted(request.until);
         if (run.phases().empty()) {
           progress.warn(fmt::format("{}: stopped at {:.4g} s, before anything was measured",
                                     scenario.name, seconds(run.end())));
@@ -256,11 +256,11 @@ RunEnd run_into(const Scenario& scenario, const std::string& out, RunFiles files
         if (files < RunFiles::all) {
           write_json(folder + "/result.json", analysis.result);
         } else {
-          if (history) warn_of_large_history(run, folder, progress);
-          try_to_write([&] { write_result(run, analysis, folder, history); }, progress);
+          if (request.history) warn_of_large_history(run, folder, progress);
+          try_to_write([&] { write_result(run, analysis, folder, request.history); }, progress);
           say_what_trace_lacks(run, progress);
         }
-        if (!run.stopped_early() && (on_frame || files >= RunFiles::all)) {
+        if (!run.stopped_early() && (request.on_frame || files >= RunFiles::all)) {
           try_to_write([&] { write_lost_writes(run, folder); }, progress);
         }
         if (!std::filesystem::exists(folder + "/result.json")) {
@@ -268,7 +268,7 @@ RunEnd run_into(const Scenario& scenario, const std::string& out, RunFiles files
           return exit_bad_input;
         }
         if (films && !run.stopped_early())
-          *plan = affordable_plan(run, analysis, mechanisms, progress);
+          *plan = affordable_plan(run, analysis, request.mechanisms, progress);
         return analysis.expectations_met ? exit_ok : exit_unmet;
       },
       progress, [&] { show_run(state, out, *bar); });
@@ -282,7 +282,7 @@ RunEnd run_into(const Scenario& scenario, const std::string& out, RunFiles files
     }
     return {exit_interrupted, partial};
   }
-  if (on_result) on_result();
+  if (request.on_result) request.on_result();
   int filmed = replay_into(scenario, *plan, out, progress);
   if (films && filmed == exit_ok)
     filmed = film_unexplained(scenario, (*plan).examples(), out, progress);

@@ -24,6 +24,18 @@ enum class Mechanisms {
   always
 };
 
+/// What run_into() does besides simulating.
+struct RunRequest {
+  RunFiles files = RunFiles::all;
+  bool history = true;  ///< whether a result directory has history.jsonl
+  Time until = never;
+  FrameListener on_frame{};  ///< is called in the child process
+  bool reruns = false;       ///< whether rival faults are tested
+  Mechanisms mechanisms = Mechanisms::none;
+  /// Is called when a complete result is written, before any second run.
+  std::function<void()> on_result{};
+};
+
 struct RunEnd {
   int status = exit_ok;  ///< above unmet, there is no complete result
   /// With exit_interrupted: the folder of the partial result, if there is one.
@@ -31,14 +43,9 @@ struct RunEnd {
 };
 
 /// Simulates `scenario` until its end, the instant `until` or an interrupt, and writes files into
-/// `out`, as many as fit. `history`: whether a result directory has history.jsonl.
-/// `on_frame` is called in the child process. `reruns`: whether rival faults are tested.
-/// `on_result` is called when a complete result is written, before any second run.
-RunEnd run_into(const Scenario& scenario, const std::string& out, RunFiles files,
-                Progress& progress, bool history = true, Time until = never,
-                const FrameListener& on_frame = {}, bool reruns = false,
-                Mechanisms mechanisms = Mechanisms::none,
-                const std::function<void()>& on_result = {});
+/// `out`, as many as fit.
+RunEnd run_into(const Scenario& scenario, const std::string& out, const RunRequest& request,
+                Progress& progress);
 
 /// Films the first violation in a result directory, if there is one, in a second run up to it.
 /// That is left out after an interrupt, and with a warning where it would take long.

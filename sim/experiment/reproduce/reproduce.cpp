@@ -43,9 +43,11 @@ int repeat_runs(const Original& original, const std::string& scratch, Progress& 
   for (std::size_t i = 0; i < original.scenarios.size(); ++i) {
     const std::string folder = fmt::format("{}/{}", scratch, i);
     const bool whole = !original.results.runs[i].files.empty();
-    const RunEnd end = run_into(
-        original.scenarios[i], folder, whole ? RunFiles::all : RunFiles::figures, progress,
-        !original.results.runs[i].history.empty(), stop_of(original.results.runs[i].result));
+    const RunEnd end = run_into(original.scenarios[i], folder,
+                                {.files = whole ? RunFiles::all : RunFiles::figures,
+                                 .history = !original.results.runs[i].history.empty(),
+                                 .until = stop_of(original.results.runs[i].result)},
+                                progress);
     if (end.status > exit_unmet && end.partial.empty()) {
       return end.status == exit_interrupted ? exit_bad_input : end.status;
     }

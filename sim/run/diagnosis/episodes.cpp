@@ -17,21 +17,39 @@ namespace {
 constexpr double tolerated_failures = 0.001;
 constexpr double min_excess = 4;
 
+bool changes_only_workloads(const Run& run, const FaultSpan& span) {
+  const Change* const change = change_of(run, span);
+  return change != nullptr && change->steps.empty();
+}
+
+/// The positions of the suspects, without a change that only ends the spike of another.
+std::vector<std::size_t> distinct_suspects(const Run& run, std::vector<FaultSpan> faults) {
+  std::vector<Time> spike_ends;
+  for (const FaultSpan& each : faults) {
+    if (changes_only_workloads(run, each)) spike_ends.push_back(change_of(run, each)->undone);
+  }
+  std::erase_if(faults, [&](const FaultSpan& each) {
+    const FaultSettings& fault = run.scenario().faults[each.fault];
+    return changes_only_workloads(run, each) &&
+           std::ranges::count(spike_ends, fault.at + *fault.length) > 0;
+  });
+  return positions_of(faults);
+}
+
 /// Adds a surge, or the start of the run.
 void add_trigger(const Evidence& evidence, Episode& episode, TimeWindow worst) {
   Trigger& trigger = episode.trigger;
   if (!trigger.tested || !trigger.fault) trigger.surge = find_surge(evidence, worst);
   // Harm may outlast the surge that a change of the workloads began.
-  const auto changes_only_workloads = [&](const FaultSpan& each) {
-    const Change* const change = change_of(evidence.run, each);
-    return change != nullptr && change->steps.empty();
+  const auto is_of_workloads = [&](const FaultSpan& each) {
+    return changes_only_workloads(evidence.run, each);
   };
   if (!trigger.surge && !trigger.tested && trigger.faults.size() > 1 &&
-      std::ranges::all_of(trigger.faults, changes_only_workloads))
+      std::ranges::all_of(trigger.faults, is_of_workloads))
     trigger.surge = find_surge(evidence, {trigger.faults.front().from, worst.to});
   // A change of the load begins or ends that surge, and is not its rival.
   const auto is_the_surge = [&](const FaultSpan& each) {
-    return trigger.surge && changes_only_workloads(each) &&
+    return trigger.surge && is_of_workloads(each) &&
            (each.from <= trigger.surge->time.from + grace_of(evidence.run) ||
             std::chrono::abs(each.from - trigger.surge->time.to) <= grace_of(evidence.run));
   };
@@ -180,7 +198,7 @@ std::vector<Episode> EpisodeFinder::episodes() const {
   std::map<std::pair<Symptom::Kind, std::vector<std::size_t>>, std::vector<Harm>> groups;
   std::map<Symptom::Kind, const std::vector<Harm>*> latest;
   for (const Harm& harm : harms_) {
-    std::vector<Harm>& group = groups[{harm.kind, positions_of(harm.trigger.faults)}];
+    std::vector<Harm>& group = groups[{harm.kind, distinct_suspects(run_, harm.trigger.faults)}];
     if (std::exchange(latest[harm.kind], &group) != &group || !harm.stretch.continues ||
         (harm.kind == Symptom::Kind::latency &&
          harm.stretch.from - group.back().stretch.to > grace_of(run_))) {

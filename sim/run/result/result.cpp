@@ -219,7 +219,7 @@ class Analyst {
     Json targets;
     Json effects;
     for (const auto& fault : scenario_.faults) {
-      targets.push_back(named_targets(scenario_, fault, targets.size()));
+      targets.push_back(named_targets(scenario_, fault));
       effects.push_back(fault_effects(scenario_, fault));
     }
     for (const FaultSpan& span : run_.spans()) {

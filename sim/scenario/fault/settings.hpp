@@ -130,7 +130,8 @@ struct FaultSettings {
   std::optional<Distribution> to_repair;         ///< MTTR
   Time until = never;
   FaultKind fault;
-  std::vector<RoleTarget> roles = {};  ///< further targets, beside the fixed ones in `fault`
+  std::vector<RoleTarget> roles = {};        ///< further targets, beside the fixed ones in `fault`
+  std::optional<std::size_t> position = {};  ///< in the scenario's "faults", if it is written there
 };
 
 /// One stretch of a fault in the run.

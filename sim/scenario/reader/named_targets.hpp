@@ -6,9 +6,7 @@ namespace faultline {
 
 /// The targets of a fault as the scenario names them ("db/leader", "eu-west"), or the services
 /// of a change. A partition has a list for each side that it names; all others have one list.
-/// The search among the written faults begins at `position`.
 std::vector<std::vector<std::string>> named_targets(const Scenario& scenario,
-                                                    const FaultSettings& fault,
-                                                    std::size_t position = 0);
+                                                    const FaultSettings& fault);
 
 }  // namespace faultline

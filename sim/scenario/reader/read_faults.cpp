@@ -521,6 +521,7 @@ bool read_list(Reading& reading, const Located& at) {
   for (std::size_t i = 0; i < at.value->size(); ++i) {
     const Located here{&(*at.value)[i], pointer_to(at.pointer, i)};
     FaultSettings fault;
+    fault.position = i;
     std::optional<std::size_t> times;
     if (reading.is_object(here, "a fault (as in {\"at\": \"20s\", \"crash\": \"store/0\"})") &&
         read_fault(reading, here, labels, fault) && !reading.phases_in_doubt && !reading.full() &&

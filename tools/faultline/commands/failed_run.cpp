@@ -73,7 +73,7 @@ std::string draw_failure(const Scenario& scenario, const std::string& out) {
   const std::string folder = prepare_failure_folder(scenario, out);
   try {
     const ScratchFolder scratch;
-    run_into(scenario, scratch.path(), RunFiles::all, console(), false);
+    run_into(scenario, scratch.path(), {.history = false}, console());
     if (std::ifstream drawn(scratch.path() + "/spacetime.json"); drawn)
       Manifest(folder).write("spacetime.json", json_content(parse_strict(drawn)));
   } catch (const ModelFailure& failure) {

@@ -114,7 +114,7 @@ int run_self_check(const std::string& scenario_file, const traces::Imported& imp
                        "/faults=[]", "/changes=[]", "/expect=[]"};
   const Scenario scenario = read_all(options).front();
   const ScratchFolder scratch;
-  const RunEnd end = run_into(scenario, scratch.path(), RunFiles::figures, console());
+  const RunEnd end = run_into(scenario, scratch.path(), {RunFiles::figures}, console());
   if (end.status != exit_ok) return end.status;
   Json result = read_result(scratch.path());
   result["as_run"] = scenario.as_run;

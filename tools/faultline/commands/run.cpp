@@ -88,10 +88,13 @@ class RunCommand {
     const auto show_early = [&] {
       if (has_screen_) add(read_result(folders_[i]));
     };
-    const RunEnd end =
-        run_into(scenarios_[i], folders_[i], options_.files(), console(), !options_.no_history,
-                 never, options_.stream ? print_frame : nullptr, !options_.no_reruns,
-                 films ? options_.mechanisms() : Mechanisms::none, show_early);
+    const RunRequest request{.files = options_.files(),
+                             .history = !options_.no_history,
+                             .on_frame = options_.stream ? print_frame : nullptr,
+                             .reruns = !options_.no_reruns,
+                             .mechanisms = films ? options_.mechanisms() : Mechanisms::none,
+                             .on_result = show_early};
+    const RunEnd end = run_into(scenarios_[i], folders_[i], request, console());
     status_ = std::max(status_, end.status);
     ends_partial_ = !end.partial.empty();
     if (ends_partial_) folders_[i] = end.partial;

@@ -43,7 +43,7 @@ TEST_CASE_FIXTURE(HuntFixture, "a hunt shrinks a violation, the same for any num
   CHECK(serial.smallest->at("faults").size() < first_found.at("faults").size());
   const Scenario smallest =
       read_scenario(Document::parse(serial.smallest->dump(), "found.json"), registry(), ".");
-  CHECK(run_into(smallest, scratch.path(), RunFiles::figures, progress).status == exit_unmet);
+  CHECK(run_into(smallest, scratch.path(), {RunFiles::figures}, progress).status == exit_unmet);
   options.jobs = 3;
   CHECK(hunt().smallest.value().dump() == serial.smallest->dump());
 }

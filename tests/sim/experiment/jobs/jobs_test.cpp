@@ -162,7 +162,7 @@ TEST_CASE("a run writes the files that were asked for, with the same result") {
   const Scenario scenario = tiny_scenario();
   const auto run = [&](const char* name, RunFiles files) {
     fs::path folder = fs::path(scratch.path()) / name;
-    REQUIRE(run_into(scenario, folder, files, progress).status == exit_ok);
+    REQUIRE(run_into(scenario, folder, {files}, progress).status == exit_ok);
     return folder;
   };
   const fs::path figures = run("figures", RunFiles::figures);
@@ -184,7 +184,7 @@ TEST_CASE("a run that misses an expectation says so in its status and keeps its 
   const ScratchFolder scratch;
   const Scenario scenario =
       tiny_scenario(R"("expect": [{"metric": "availability", "of": "clients", "below": 0.5}])");
-  CHECK(run_into(scenario, scratch.path(), RunFiles::all, progress).status == exit_unmet);
+  CHECK(run_into(scenario, scratch.path(), {RunFiles::all}, progress).status == exit_unmet);
   CHECK_FALSE(read_result(scratch.path())["expectations"][0]["met"].get<bool>());
 }
 
@@ -200,7 +200,7 @@ TEST_CASE("a result that cannot be written is handed to the caller") {
     std::signal(SIGXFSZ, SIG_IGN);
     const rlimit limit{200, 200};
     setrlimit(RLIMIT_FSIZE, &limit);
-    return run_into(scenario, scratch.path(), RunFiles::all, progress).status;
+    return run_into(scenario, scratch.path(), {RunFiles::all}, progress).status;
   };
   CHECK(in_child(run_without_room, progress) == exit_bad_input);
   CHECK((*progress.received).load());

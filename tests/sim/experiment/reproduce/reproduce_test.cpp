@@ -16,7 +16,7 @@ using namespace testing;
 
 struct StoredRun {
   StoredRun() {
-    REQUIRE(run_into(tiny_scenario(), stored.path(), RunFiles::all, progress).status == exit_ok);
+    REQUIRE(run_into(tiny_scenario(), stored.path(), {RunFiles::all}, progress).status == exit_ok);
   }
 
   template <class Edit>

@@ -4,12 +4,13 @@
 usage: tests/sim/run/diagnosis/diagnosis.py FAULTLINE
 """
 import csv
+import json
 import sys
 import unittest
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[3] / "support"))
-from program import Findings, findings_of, pick, played, scratch, summary_of  # noqa: E402
+from program import Findings, findings_of, output, pick, played, scratch, summary_of  # noqa: E402
 
 
 def service(cores=4, nodes=1, **settings):
@@ -188,6 +189,16 @@ class Episodes(Case):
                          (True, "retries by api", "db"))
         self.assertAlmostEqual(told["amplifier"]["factor"], 3, delta=0.05)
         self.assertIn("not recovered", summary_of(self.scenario))
+
+    def test_a_storm_that_outlasts_a_spike_is_one_episode(self):
+        """The last requests retry after the load has stopped, and so fail less often."""
+        retry = '/workloads/clients/retry={"attempts": 3}'
+        result = json.loads(output("run", "lb+app", "--change", "load=10x@5s+2s", "--set", retry,
+                                   "--duration", "15s", "--json"))
+        errors = [each for each in result["diagnosis"]["episodes"]
+                  if each["symptom"]["kind"] == "errors"]
+        self.assertEqual([pick(each, "trigger.kind", "metastable") for each in errors],
+                         [("surge", True)])
 
     def test_with_a_retry_budget_it_ends(self):
         """The backlog of 3 s x 66 requests drains at 34 a second, to half a second's worth."""

@@ -104,9 +104,8 @@ int trace_anomaly(PlotPoint& point, const PlotOptions& options) {
   const int settled = find_warmups(scenarios, {point.source}, options.run.jobs, true, console());
   if (settled != exit_ok) return settled;
   const ScratchFolder scratch;
-  const int status = run_into(scenarios.front(), scratch.path(), RunFiles::all, console(),
-                              /*history=*/false, never, {}, /*reruns=*/false, Mechanisms::always)
-                         .status;
+  const RunRequest request{.history = false, .mechanisms = Mechanisms::always};
+  const int status = run_into(scenarios.front(), scratch.path(), request, console()).status;
   if (status > exit_unmet) return status;
   point.summary = read_result(scratch.path());
   const Json mechanisms = parse_or_discard(head_of_file(scratch.path() + "/mechanisms.json"));

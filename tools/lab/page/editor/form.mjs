@@ -2,13 +2,15 @@
 import {html} from 'htm/preact';
 import {spikeAt} from '../screen/spikes.mjs';
 import {catalog, problems, scenario, selection} from '../state.mjs';
-import {ConsistencyLevel, Regions, SpikeForm} from './choices.mjs';
+import {ConsistencyLevel} from './consistency_level.mjs';
 import {change, connect, design, hasSyntaxError, removeSelection, selectedPath} from './design.mjs';
 import {shapeFor} from './effective.mjs';
 import {Field, Fields, labelOf, Menu, Notes} from './field.mjs';
 import {Flows, Icon} from './flow.mjs';
 import {Palette} from './palette.mjs';
+import {Regions} from './regions.mjs';
 import {unlink} from './removal.mjs';
+import {SpikeForm} from './spike_form.mjs';
 import {isObject, isWithin, pointerOf, valueAt} from './text.mjs';
 import {obstacle, retarget} from './wiring.mjs';
 

@@ -1,15 +1,12 @@
-// The controls that stand for several values of the scenario: regions, a consistency level, and
-// the fields of a spike.
+// The control for the regions of a design.
 import {useSignal} from '@preact/signals';
 import {html} from 'htm/preact';
 
 import {tool} from '../api.mjs';
 import {jobOf} from '../panels/task.mjs';
-import {secondsOf, timeText} from '../screen/faults.mjs';
-import {editSpike} from '../screen/spikes.mjs';
-import {duration, editAll, lastResult, scenario, text, toast, withEdits} from '../state.mjs';
+import {editAll, lastResult, scenario, text, toast, withEdits} from '../state.mjs';
 import {design} from './design.mjs';
-import {defaultAt, shapeFor} from './effective.mjs';
+import {defaultAt} from './effective.mjs';
 import {Field} from './field.mjs';
 
 /** @typedef {[import('./text.mjs').Path, unknown][]} Edits */
@@ -60,38 +57,4 @@ export function Regions() {
       help="1 to 5 regions, or their names with commas" onSet=${onSet} />
     ${refusal.value.text === text.value &&
     html`<p class="ed-error" role="alert">${refusal.value.message}</p>`}`;
-}
-
-/** Sets both quorums of a store, as CL does. @param {{service: string, label?: string}} props */
-export function ConsistencyLevel({service, label = 'consistency level'}) {
-  const paths = ['read_quorum', 'write_quorum'].map((key) => ['services', service, key]);
-  const levels = shapeFor(paths[0]).choices.filter((level) => level !== 'majority');
-  const {read_quorum: read, write_quorum: write} = design.value.services[service];
-  const mixed = `R=${read ?? defaultAt(paths[0])}, W=${write ?? defaultAt(paths[1])}`;
-  return html`<${Field} path=${paths[0]} label=${label} options=${levels}
-    value=${read === write ? read : mixed} help="the replicas that reads and writes wait for"
-    onSet=${(/** @type {unknown} */ level) => editAll(paths.map((path) => [path, level]))} />`;
-}
-
-/** @param {{index: number, spike: import('../screen/spikes.mjs').Spike}} props */
-export function SpikeForm({index, spike}) {
-  function set(/** @type {Partial<typeof spike>} */ changed) {
-    const {at, length, factor} = {...spike, ...changed};
-    const fits = length >= duration.value / 100 && at + length < duration.value;
-    if (!fits) toast('A spike needs times such as 5s, and must end before the run does.');
-    else if (factor > 1 && factor < Infinity) editSpike(index, {...spike, ...changed});
-    else toast('The factor of a spike must be a number above 1.');
-  }
-  /** @type {(label: string, help: string, value: unknown, read: (typed: any) => object) => any} */
-  const field = (label, help, value, read) => html`<${Field} path=${['changes', index, label]}
-    ...${{label, help, value}} required onSet=${(/** @type {any} */ typed) => set(read(typed))} />`;
-  return html`<div>
-    ${field('at', 'when it begins', timeText(spike.at), (at) => ({at: secondsOf(at, NaN)}))}
-    ${field('for', 'how long it lasts', timeText(spike.length), (length) => ({
-      length: secondsOf(length, NaN),
-    }))}
-    ${field('factor', 'how many times the usual load', spike.factor, (factor) => ({
-      factor: parseFloat(factor),
-    }))}
-  </div>`;
 }
