@@ -52,12 +52,14 @@ Duration default_interval(Duration duration) {
 WorkloadSeries::WorkloadSeries(const RunHistory& history, std::uint16_t workload,
                                const ArrivalLog& arrivals, const ArrivalSummary& summary,
                                Duration interval, Time end, const std::vector<bool>& checked,
-                               Duration deadline, std::vector<std::string> sides)
+                               Duration deadline, std::vector<std::string> sides,
+                               Time served_before)
     : history_(history),
       name_(history.workloads[workload]),
       length_(interval),
       end_(end),
       deadline_(deadline),
+      served_before_(served_before),
       sides_(std::move(sides)) {
   intervals_.resize(static_cast<std::size_t>((end - Time{} + interval - Duration{1}) / interval));
   for (Interval& each : intervals_) each.replies.resize(history.regions.size());
@@ -93,7 +95,9 @@ WorkloadSeries::WorkloadSeries(const RunHistory& history, std::uint16_t workload
     const LoggedArrival operation = *next;
     const auto count_in = [&](OutcomeCounts& counts) {
       counts.count(operation.outcome, operation.degraded);
-      if (operation.served && operation.latency() <= deadline_) ++counts.served;
+      if (operation.served && operation.latency() <= deadline_ &&
+          operation.completed < served_before_)
+        ++counts.served;
     };
     count_in(interval.regions[operation.region].tally);
     if (!sides_.empty()) count_in(interval.sides[operation.side]);

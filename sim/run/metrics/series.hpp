@@ -40,10 +40,11 @@ Duration default_interval(Duration duration);
 class WorkloadSeries {
  public:
   /// Up to `end`. `history` must outlive it. `checked`: see Run::checked_for_staleness().
+  /// An answer from `served_before` on does not count as served.
   WorkloadSeries(const RunHistory& history, std::uint16_t workload, const ArrivalLog& arrivals,
                  const ArrivalSummary& summary, Duration interval, Time end,
                  const std::vector<bool>& checked, Duration deadline = default_deadline,
-                 std::vector<std::string> sides = {});
+                 std::vector<std::string> sides = {}, Time served_before = never);
 
   /// Says that one of the workload's reads was stale, for how long and by how many versions.
   void add_stale(const Operation& read, Duration behind, std::uint32_t versions);
@@ -93,6 +94,7 @@ class WorkloadSeries {
   Duration length_;
   Time end_;  ///< the last interval may be shorter
   Duration deadline_;
+  Time served_before_;
   std::vector<std::string> sides_;
   std::vector<Interval> intervals_;
 };

@@ -132,8 +132,15 @@ WorkloadOutages::WorkloadOutages(const Run& run, std::uint16_t workload)
   if (cause != recoveries_.rend()) cause->after.reset();
 }
 
+Time WorkloadOutages::served_before() const {
+  const std::vector<Outage>& outages = groups_.front().outages;
+  const bool never_ends = !outages.empty() && outages.back().ongoing &&
+                          outages.back().length() >= std::chrono::seconds(1);
+  return never_ends ? outages.back().to : never;
+}
+
 bool WorkloadOutages::held_past(const Operation& operation, Time end) const {
-  if (operation.completed < end || end >= Time{run_.scenario().duration}) return false;
+  if (operation.completed < end) return false;
   const Phase& phase = run_.phases()[phase_at(run_.phases(), end - Duration{1}).value_or(0)];
   const Duration enough = std::min<Duration>(std::chrono::seconds(1), (end - phase.from) / 2);
   const auto lasts_until_end = [=](const Outage& outage) {

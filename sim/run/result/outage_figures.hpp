@@ -40,6 +40,8 @@ class WorkloadOutages {
   const ArrivalSummary& summary() const { return summary_; }
   /// That of all operations first.
   const std::vector<Group>& groups() const { return groups_; }
+  /// The end of the load, if an outage lasted until then. Later answers show no recovery.
+  Time served_before() const;
   /// Whether the operation was answered after `end` because its clients had an outage until then.
   /// An outage of under a second shows as latency only, unless it takes half of the phase.
   bool held_past(const Operation& operation, Time end) const;

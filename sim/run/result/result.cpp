@@ -101,7 +101,7 @@ class Analyst {
                                       std::bind_front(&WorkloadOutages::held_past, &clients)));
       series_.emplace_back(history_, i, clients.arrivals(), clients.summary(), run_.interval(),
                            Time{scenario_.duration}, checked, clients.deadline(),
-                           clients.sides().names);
+                           clients.sides().names, clients.served_before());
       intervals_.push_back(intervals(i));
     }
     load_.emplace(run_, tallies_,

@@ -191,7 +191,7 @@ class Episodes(Case):
         self.assertIn("not recovered", summary_of(self.scenario))
 
     def test_a_storm_that_outlasts_a_spike_is_one_episode(self):
-        """The last requests retry after the load has stopped, and so fail less often."""
+        """The last requests retry after the load has stopped, but that is no recovery."""
         retry = '/workloads/clients/retry={"attempts": 3}'
         result = json.loads(output("run", "lb+app", "--change", "load=10x@5s+2s", "--set", retry,
                                    "--duration", "15s", "--json"))
@@ -199,6 +199,10 @@ class Episodes(Case):
                   if each["symptom"]["kind"] == "errors"]
         self.assertEqual([pick(each, "trigger.kind", "metastable") for each in errors],
                          [("surge", True)])
+        clients = result["workloads"]["clients"]
+        # Three attempts take 3 s, which are the last 12 of 60 steps.
+        self.assertEqual(clients["timeline"][0]["served"][-12:], [0] * 12)
+        self.assertLess(clients["phases"][result["phases"][-1]["name"]]["served_fraction"], 0.01)
 
     def test_with_a_retry_budget_it_ends(self):
         """The backlog of 3 s x 66 requests drains at 34 a second, to half a second's worth."""
