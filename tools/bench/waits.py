@@ -47,7 +47,7 @@ TENFOLD = [
     ("capacity lb+app:nodes={}", 3),
     ("explain mysql --crash leader --load {}/s", 50),
     ("resilience lb+app:nodes={}+mysql --load 100/s", 3),
-    ("hunt zookeeper --seeds {}", 10),
+    ("hunt consul --seeds {}", 10),
     ("plot riak --load 100/s --duration 5s --x /seed=1..{} --y p99 --out out.svg", 4),
     ("sweep etcd --load 100/s --duration 5s --vary /seed=1..{} --out out", 4),
     ("placement --nodes {}", 100),

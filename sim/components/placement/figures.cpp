@@ -10,10 +10,11 @@
 namespace faultline {
 namespace {
 
-/// The owners of all keys.
-std::vector<Bucket> owners_of(const Partitioner& partitioner, std::uint64_t keys) {
-  std::vector<Bucket> owners(to_size(keys));
-  for (std::uint64_t key = 0; key < keys; ++key) owners[to_size(key)] = partitioner.owner(key);
+/// The owners of all keys after one bucket has joined or left.
+std::vector<Bucket> owners_after(const Partitioner& changed, std::vector<Bucket> owners) {
+  for (std::size_t key = 0; key < owners.size(); ++key) {
+    if (changed.may_have_moved(key)) owners[key] = changed.owner(key);
+  }
   return owners;
 }
 
@@ -69,22 +70,26 @@ PlacementFigures figures_of(const Partitioner& partitioner, std::uint64_t keys) 
   figures.keys = keys;
   figures.buckets = static_cast<std::uint32_t>(partitioner.buckets().size());
   figures.bytes = partitioner.bytes();
-  const std::vector<Bucket> owners = owners_of(partitioner, keys);
-  measure_balance(owners, partitioner, figures);
+  std::vector<Bucket> owners(to_size(keys));
   std::uint64_t steps = 0;
-  for (std::uint64_t key = 0; key < keys; ++key) steps += partitioner.find(key).steps;
+  for (std::size_t key = 0; key < owners.size(); ++key) {
+    const Lookup found = partitioner.find(key);
+    owners[key] = found.bucket;
+    steps += found.steps;
+  }
+  measure_balance(owners, partitioner, figures);
   figures.steps = share(steps, keys);
 
   const Bucket newcomer = partitioner.buckets().back() + 1;
   const auto more = partitioner.clone();
   more->join(newcomer);
-  const std::vector<Bucket> joined = owners_of(*more, keys);
+  const std::vector<Bucket> joined = owners_after(*more, owners);
   figures.moved_by_join = moved(owners, joined);
   figures.least_by_join = share_of(newcomer, joined);
 
   Bucket leaver = 0;
   if (const auto fewer = without_one(partitioner, leaver)) {
-    figures.moved_by_leave = moved(owners, owners_of(*fewer, keys));
+    figures.moved_by_leave = moved(owners, owners_after(*fewer, owners));
     figures.least_by_leave = share_of(leaver, owners);
   }
   return figures;
