@@ -6,7 +6,6 @@ input, or of the README's first command. With WORDs, only the rows that contain 
 PROGRAM may be the launcher of the WebAssembly module. Exit status 1 if a limit is broken.
 """
 
-import functools
 import json
 import statistics
 import subprocess
@@ -73,13 +72,18 @@ def faults(count: int) -> Json:
                        for i in range(count)]}
 
 
-def median_seconds(program: Path, folder: str, line: str) -> float:
-    """The median of five runs, or one run of over two seconds. Raises if the command fails."""
-    words = [Path(folder, word) if Path(folder, word).exists() else word for word in line.split()]
-    times: list[float] = []
-    while len(times) < 5 and sum(times[:1]) < 2:
-        times.append(cpu_seconds(str(program), *words))
-    return statistics.median(times)
+def compare(program: Path, folder: str, *lines: str) -> tuple[float, float]:
+    """The median ratio of the CPU times of two commands, and the first one's median time.
+
+    They run in alternation, five times or until they have taken ten seconds. Raises if one fails.
+    """
+    commands = [[Path(folder, word) if Path(folder, word).exists() else word
+                 for word in line.split()] for line in lines]
+    rounds: list[list[float]] = []
+    while len(rounds) < 5 and sum(map(sum, rounds)) < 10:
+        rounds.append([cpu_seconds(str(program), *words) for words in commands])
+    return (statistics.median(own / other for own, other in rounds),
+            statistics.median(own for own, _ in rounds))
 
 
 def write_inputs(program: Path, folder: str) -> None:
@@ -98,13 +102,12 @@ def check_limits(program: Path, words: list[str] | None = None) -> list[list[str
                for line, size in TENFOLD]
     with tempfile.TemporaryDirectory() as folder:
         write_inputs(program, folder)
-        seconds = functools.cache(functools.partial(median_seconds, program, folder))
         for line, other, most in RATIOS + tenfold:
             if words and not any(word in line for word in words):
                 continue
             try:
-                ratio = seconds(line) / seconds(other)
-                rows.append([line, f"{ratio:.2f} ({seconds(line):.2f} s)", f"<= {most}",
+                ratio, seconds = compare(program, folder, line, other)
+                rows.append([line, f"{ratio:.2f} ({seconds:.2f} s)", f"<= {most}",
                              "pass" if ratio <= most else "MISS"])
             except subprocess.CalledProcessError as error:
                 rows.append([line, "", "", f"exit status {error.returncode}"])

@@ -28,7 +28,7 @@ namespace {
 constexpr std::int64_t most_nodes = 10'000;
 constexpr std::int64_t most_keys = 100'000'000;
 constexpr std::int64_t most_entries = 100'000'000;
-/// Of keys times nodes: rendezvous hashing weighs every node for every key, five times.
+/// Of keys times nodes: rendezvous hashing weighs every node for every key.
 constexpr std::int64_t most_weighings = 20'000'000'000;
 
 std::vector<PartitionerName> chosen(const PlacementOptions& options) {

@@ -253,7 +253,7 @@ void warn_of_unused_study(const std::vector<std::string>& words) {
 int study_command(const RunOptions& options) {
   const what_if::Study study =
       what_if::study_of(options.scenarios, options.overrides, options.under, options.seed);
-  StudyRunner runner(options, study, what_if::checked_cells(study));
+  StudyRunner runner(options, study, what_if::checked_cells(study, /*has_commands=*/true));
   check_trial_options(options, runner.scenarios);
   check_study_out(options, runner.scenarios);
   warn_of_files(runner.scenarios);

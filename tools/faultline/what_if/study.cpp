@@ -180,10 +180,10 @@ std::vector<Cell> cells_of(const Study& study, const Variant& condition, bool ha
   return cells;
 }
 
-std::vector<std::vector<Cell>> checked_cells(const Study& study) {
+std::vector<std::vector<Cell>> checked_cells(const Study& study, bool has_commands) {
   std::vector<std::vector<Cell>> all;
   all.reserve(study.conditions.size());
-  for (const Variant& each : study.conditions) all.push_back(cells_of(study, each, true));
+  for (const Variant& each : study.conditions) all.push_back(cells_of(study, each, has_commands));
   std::vector<Problem> problems;
   for (const bool of_designs : {true, false}) {
     for (std::size_t row = 0; row < all.size(); ++row) {

@@ -52,7 +52,7 @@ std::vector<Cell> cells_of(const Study& study, const Variant& condition, bool ha
 
 /// Returns the cells by condition. Throws BadInput if a design is not valid by itself, or if a
 /// condition fits no design.
-std::vector<std::vector<Cell>> checked_cells(const Study& study);
+std::vector<std::vector<Cell>> checked_cells(const Study& study, bool has_commands = false);
 
 /// Returns the first problem of a cell, without its place and its advice.
 std::string why_unfit(const Cell& cell);
