@@ -85,12 +85,13 @@ void TcpLayer::send(MessagePacket& message) {
     return take_from_pool(message.sender, message.receiver, reopens).get()->send(message);
   }
   Link& shared = link(message.sender, message.receiver, settings->timeout);
+  TcpStream& stream = stream_of(shared.stream);
   if (settings->replication_only && sender.node() != nullptr) {
     const bool leads = sender.node()->gauges().leads;
     if (std::exchange(shared.from_leader, leads) != leads)
       disconnect(sender.id(), message.receiver);
   }
-  stream_of(shared.stream).send(message);
+  stream.send(message);
 }
 
 TcpLayer::Link& TcpLayer::link(EndpointId from, EndpointId to, Duration timeout) {

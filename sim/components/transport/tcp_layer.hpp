@@ -90,7 +90,7 @@ class TcpLayer final : public Transport {
   const bool watches_paths_;
   const std::vector<std::optional<TcpSettings>> services_;
   const std::vector<std::uint32_t> service_of_;
-  FlatMap<std::uint64_t, Link> links_;  ///< by the pair of its ends
+  FlatMap<std::uint64_t, Link> links_;  ///< Its key is the pair of sender and receiver.
   std::map<std::pair<EndpointId, EndpointId>, std::uint64_t> closed_;
   std::map<std::pair<EndpointId, EndpointId>, std::vector<PooledConnection>> idle_;
   std::map<const TcpStream*, TransportRef> impaired_;  ///< the streams that send packets now

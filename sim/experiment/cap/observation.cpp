@@ -136,7 +136,8 @@ class StoreObservation {
       longest = std::max(longest, seconds(each.timeout) * static_cast<double>(each.retry.attempts));
     const Time healed{from_seconds(timing.at + timing.length)};
     return {Time{from_seconds(timing.at)},
-            healed - from_seconds(std::min(longest, timing.length / 8)), whose.includes, healed};
+            healed - from_seconds(std::min(longest, timing.length / 8)), whose.includes,
+            [healed](const Operation& each) { return each.completed >= healed; }};
   }
 
   /// The last quarter of a partition is its steady state.

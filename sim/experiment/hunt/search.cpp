@@ -259,10 +259,10 @@ class Hunt {
   /// The first of `count` candidates that goes wrong, and in the wanted way if one is.
   std::optional<Broken> first_broken(std::size_t count,
                                      const std::function<Json(std::size_t)>& candidate) {
+    // Parallel runs wait for the slowest of their batch, so batches grow while nothing is found.
+    const std::size_t max_size = options_.jobs > 1 ? max_runs_per_job * options_.jobs : 1;
     for (std::size_t next = 0; next < count;) {
-      // A batch waits for its slowest run, so batches grow while nothing is found.
-      const std::size_t size =
-          std::clamp(next / 4, options_.jobs, max_runs_per_job * options_.jobs);
+      const std::size_t size = std::clamp(next / 4, options_.jobs, max_size);
       std::vector<Json> batch;
       while (batch.size() < size && next < count) batch.push_back(candidate(next++));
       std::vector<Json> runs = batch;

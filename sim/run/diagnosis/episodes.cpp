@@ -22,7 +22,8 @@ bool changes_only_workloads(const Run& run, const FaultSpan& span) {
   return change != nullptr && change->steps.empty();
 }
 
-/// The positions of the suspects, without a change that only ends the spike of another.
+/// The positions of the suspects, without a change that only ends the spike of another. A change is
+/// undone at the end of the change that replaces it.
 std::vector<std::size_t> distinct_suspects(const Run& run, std::vector<FaultSpan> faults) {
   std::vector<Time> spike_ends;
   for (const FaultSpan& each : faults) {

@@ -26,9 +26,9 @@ HistoryCounter::HistoryCounter(const Run& run, const Analysis& analysis)
 }
 
 void HistoryCounter::add_request(RequestTally& totals, const Operation& request,
-                                 Time served_before) const {
+                                 bool is_held) const {
   const Duration deadline = deadlines_[request.workload];
-  const Duration allowed = std::min(deadline, served_before - request.intended - Duration{1});
+  const Duration allowed = is_held ? Duration::min() : deadline;
   const bool is_late = was_served(request) && !is_served(request, deadline);
   totals.count(request, allowed);
   if (request.answered()) totals.answer_times.add(request.latency());
@@ -51,7 +51,7 @@ HistoryCounter::Groups HistoryCounter::count_by(
     const auto [group, is_new] = groups.try_emplace(group_of(each));
     RequestTally& totals = group->second;
     if (is_new) totals.answer_times = LatencyCollector(history_.large());
-    if (is_request(each)) add_request(totals, each, scope.served_before);
+    if (is_request(each)) add_request(totals, each, scope.is_held && scope.is_held(each));
     if (answered_read(each) && checked_[each.workload]) ++totals.staleness.reads;
     if (is_stale(id)) ++totals.staleness.stale;
     for (auto [loss, end] = lost_.equal_range(id); loss != end; ++loss)

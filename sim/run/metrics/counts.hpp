@@ -19,9 +19,10 @@ struct CountScope {
   Time to = never;
   /// Also sees the parts of requests, and the calls that applications make. Empty accepts all.
   std::function<bool(const Operation&)> includes{};
-  Time served_before = never;  ///< a later answer does not count as served
+  /// The requests that do not count as served, whatever their answer. Empty accepts none.
+  std::function<bool(const Operation&)> is_held{};
 
-  CountScope between(Time start, Time end) const { return {start, end, includes, served_before}; }
+  CountScope between(Time start, Time end) const { return {start, end, includes, is_held}; }
 };
 
 /// Outcomes and latencies are those of the clients' requests. Stale reads and lost writes include
@@ -60,7 +61,7 @@ class HistoryCounter {
   bool is_lost(OperationId id) const { return lost_.contains(id); }
 
  private:
-  void add_request(RequestTally& totals, const Operation& request, Time served_before) const;
+  void add_request(RequestTally& totals, const Operation& request, bool is_held) const;
 
   const RunHistory& history_;
   const std::vector<bool>& stale_;

@@ -53,13 +53,13 @@ WorkloadSeries::WorkloadSeries(const RunHistory& history, std::uint16_t workload
                                const ArrivalLog& arrivals, const ArrivalSummary& summary,
                                Duration interval, Time end, const std::vector<bool>& checked,
                                Duration deadline, std::vector<std::string> sides,
-                               Time served_before)
+                               EndsInOutage ends_in_outage)
     : history_(history),
       name_(history.workloads[workload]),
       length_(interval),
       end_(end),
       deadline_(deadline),
-      served_before_(served_before),
+      ends_in_outage_(std::move(ends_in_outage)),
       sides_(std::move(sides)) {
   intervals_.resize(static_cast<std::size_t>((end - Time{} + interval - Duration{1}) / interval));
   for (Interval& each : intervals_) each.replies.resize(history.regions.size());
@@ -93,11 +93,11 @@ WorkloadSeries::WorkloadSeries(const RunHistory& history, std::uint16_t workload
                                             std::span<LatencyCollector> latencies) {
   for (; next.index() < end && next->intended < until; ++next) {
     const LoggedArrival operation = *next;
+    const bool is_held = operation.completed >= end_ && ends_in_outage_ &&
+                         ends_in_outage_(operation.kind, operation.region, operation.side);
     const auto count_in = [&](OutcomeCounts& counts) {
       counts.count(operation.outcome, operation.degraded);
-      if (operation.served && operation.latency() <= deadline_ &&
-          operation.completed < served_before_)
-        ++counts.served;
+      if (operation.served && operation.latency() <= deadline_ && !is_held) ++counts.served;
     };
     count_in(interval.regions[operation.region].tally);
     if (!sides_.empty()) count_in(interval.sides[operation.side]);

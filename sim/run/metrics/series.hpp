@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -39,12 +40,15 @@ Duration default_interval(Duration duration);
 /// regions, by interval. Of each side, the share that was served.
 class WorkloadSeries {
  public:
+  /// Whether such operations have an outage when the load stops. An answer after that shows no
+  /// recovery, and does not count as served.
+  using EndsInOutage = std::function<bool(OperationKind, std::uint16_t region, std::uint8_t side)>;
+
   /// Up to `end`. `history` must outlive it. `checked`: see Run::checked_for_staleness().
-  /// An answer from `served_before` on does not count as served.
   WorkloadSeries(const RunHistory& history, std::uint16_t workload, const ArrivalLog& arrivals,
                  const ArrivalSummary& summary, Duration interval, Time end,
                  const std::vector<bool>& checked, Duration deadline = default_deadline,
-                 std::vector<std::string> sides = {}, Time served_before = never);
+                 std::vector<std::string> sides = {}, EndsInOutage ends_in_outage = {});
 
   /// Says that one of the workload's reads was stale, for how long and by how many versions.
   void add_stale(const Operation& read, Duration behind, std::uint32_t versions);
@@ -94,7 +98,7 @@ class WorkloadSeries {
   Duration length_;
   Time end_;  ///< the last interval may be shorter
   Duration deadline_;
-  Time served_before_;
+  EndsInOutage ends_in_outage_;
   std::vector<std::string> sides_;
   std::vector<Interval> intervals_;
 };

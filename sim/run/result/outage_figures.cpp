@@ -132,22 +132,21 @@ WorkloadOutages::WorkloadOutages(const Run& run, std::uint16_t workload)
   if (cause != recoveries_.rend()) cause->after.reset();
 }
 
-Time WorkloadOutages::served_before() const {
-  const std::vector<Outage>& outages = groups_.front().outages;
-  const bool never_ends = !outages.empty() && outages.back().ongoing &&
-                          outages.back().length() >= std::chrono::seconds(1);
-  return never_ends ? outages.back().to : never;
+bool WorkloadOutages::held_past(const Operation& operation, Time end) const {
+  // A single phase has the same metrics as the whole run.
+  return operation.completed >= end && run_.phases().size() > 1 &&
+         has_outage_until(end, operation.kind, operation.region, sides_.of(operation));
 }
 
-bool WorkloadOutages::held_past(const Operation& operation, Time end) const {
-  if (operation.completed < end) return false;
+bool WorkloadOutages::has_outage_until(Time end, OperationKind kind, std::uint16_t region,
+                                       std::uint8_t side) const {
   const Phase& phase = run_.phases()[phase_at(run_.phases(), end - Duration{1}).value_or(0)];
   const Duration enough = std::min<Duration>(std::chrono::seconds(1), (end - phase.from) / 2);
   const auto lasts_until_end = [=](const Outage& outage) {
     return outage.from + enough <= end && end <= outage.to;
   };
   return std::ranges::any_of(groups_, [&](const Group& group) {
-    return group.includes(operation.kind, operation.region, sides_.of(operation)) &&
+    return group.includes(kind, region, side) &&
            std::ranges::any_of(group.outages, lasts_until_end);
   });
 }

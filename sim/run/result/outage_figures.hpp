@@ -40,10 +40,11 @@ class WorkloadOutages {
   const ArrivalSummary& summary() const { return summary_; }
   /// That of all operations first.
   const std::vector<Group>& groups() const { return groups_; }
-  /// The end of the load, if an outage lasted until then. Later answers show no recovery.
-  Time served_before() const;
-  /// Whether the operation was answered after `end` because its clients had an outage until then.
-  /// An outage of under a second shows as latency only, unless it takes half of the phase.
+  /// Whether these operations had an outage until the `end` of a phase. An outage of under a second
+  /// shows as latency only, unless it takes half of the phase.
+  bool has_outage_until(Time end, OperationKind kind, std::uint16_t region,
+                        std::uint8_t side) const;
+  /// Whether the operation was answered after the `end` of its phase because of such an outage.
   bool held_past(const Operation& operation, Time end) const;
   /// Adds `outage` to the metrics of a phase, also by kind, region and side, and `recovery_time`.
   /// The number of phases stands for "all".

@@ -99,9 +99,10 @@ class Analyst {
       tallies_.push_back(tally_phases(history_, i, run_.phases(), late(i), clients.harmless(),
                                       clients.deadline(), clients.sides(),
                                       std::bind_front(&WorkloadOutages::held_past, &clients)));
-      series_.emplace_back(history_, i, clients.arrivals(), clients.summary(), run_.interval(),
-                           Time{scenario_.duration}, checked, clients.deadline(),
-                           clients.sides().names, clients.served_before());
+      series_.emplace_back(
+          history_, i, clients.arrivals(), clients.summary(), run_.interval(),
+          Time{scenario_.duration}, checked, clients.deadline(), clients.sides().names,
+          std::bind_front(&WorkloadOutages::has_outage_until, &clients, Time{scenario_.duration}));
       intervals_.push_back(intervals(i));
     }
     load_.emplace(run_, tallies_,

@@ -422,15 +422,14 @@ class ChangePlanner {
                std::isdigit(static_cast<unsigned char>(name[service.size() + 1])) != 0;
       });
     };
-    const Json faults = state_->as_run.value("faults", Json::array());
-    for (std::size_t i = 0; i < faults.size(); ++i) {
-      const FaultSettings& fault = scenario_.faults[i];
+    for (const FaultSettings& fault : scenario_.faults) {
+      if (!fault.position) continue;
       const bool recurs = fault.every || fault.between_failures;
       if ((recurs ? fault.until : fault.at) <= draft_->at ||
           std::ranges::none_of(named_targets(*state_, fault), has_numbered))
         continue;
       reading_.problem(
-          pointer_to("/faults", i),
+          pointer_to("/faults", *fault.position),
           fmt::format("after a deploy with a surge, the nodes of {0} have other numbers "
                       "(name {0}/random, or set max_surge to 0)",
                       service));

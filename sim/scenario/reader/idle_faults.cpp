@@ -114,11 +114,10 @@ std::vector<IdleFault> idle_faults(const Scenario& scenario) {
   std::vector<IdleFault> found;
   if (scenario.faults.empty()) return found;
   IdleReason reason(scenario);
-  const std::size_t written = scenario.as_run.value("faults", Json::array()).size();
   for (std::size_t i = 0; i < scenario.faults.size(); ++i) {
     const FaultSettings& fault = scenario.faults[i];
     const bool is_change = std::holds_alternative<Change>(fault.fault);
-    if (i >= written && !is_change) continue;  // a profile of a platform file
+    if (!fault.position && !is_change) continue;  // a profile of a platform file
     const std::string subject =
         fmt::format("The {} \"{}\"", is_change ? "change" : "fault", fault.label);
     // The run itself reports a role that stays vacant.

@@ -11,10 +11,9 @@ std::vector<std::vector<std::string>> named_targets(const Scenario& scenario,
     return groups;
   }
   // Drills and platform files add faults on one named component.
-  if (!fault.position) return {{fault.what}};
+  if (!fault.position) return {std::vector{fault.what}};
   const std::string key = fault.kind == "random_crashes" ? "crash" : fault.kind;
-  const Json& given = member_at(scenario.as_run.at("faults").at(*fault.position), {key});
-  if (given.is_null()) return {{fault.what}};
+  const Json& given = scenario.as_run.at("faults").at(*fault.position).at(key);
   // A single name iterates as a list of one.
   for (const Json& side :
        given.is_object() ? given.at(key == "link" ? "between" : "target") : given) {

@@ -204,6 +204,17 @@ class Episodes(Case):
         self.assertEqual(clients["timeline"][0]["served"][-12:], [0] * 12)
         self.assertLess(clients["phases"][result["phases"][-1]["name"]]["served_fraction"], 0.01)
 
+    def test_writes_that_wait_until_the_load_stops_are_not_served(self):
+        """Followers serve the reads, which are half of the requests."""
+        pause = '/faults=[{"at": "17s", "for": "3s", "pause": "db/0"}]'
+        result = json.loads(output(
+            "run", "mysql:read_from=followers", "--load", "400/s", "--writes", "50%", "--duration",
+            "20s", "--set", "/workloads/clients/timeout=10s", "--set", pause, "--json"))
+        clients = result["workloads"]["clients"]
+        last = clients["phases"][result["phases"][-1]["name"]]
+        self.assertAlmostEqual(last["served_fraction"], 0.5, delta=0.05)
+        self.assertAlmostEqual(sum(clients["timeline"][0]["served"][-6:]) / 6, 0.5, delta=0.07)
+
     def test_with_a_retry_budget_it_ends(self):
         """The backlog of 3 s x 66 requests drains at 34 a second, to half a second's worth."""
         episode = self.storm(retry_budget=0.1)
