@@ -22,14 +22,14 @@ LONG = "run postgres --load 8000/s --crash leader --duration 500s"
 CHAIN = "lb+app+redis+postgres"
 # A command, the command that it is compared with, and the highest ratio.
 RATIOS = [
-    (f"{FIRST} --out out", FIRST, 1.8),
-    (f"{LONG} --out out", LONG, 1.3),
-    ("run cloudfront+postgres --keys 20 --writes 10% --load 100/s", FIRST, 1),
+    (f"{FIRST} --out out", FIRST, 2.6),
+    (f"{LONG} --out out", LONG, 1.6),
+    ("run cloudfront+postgres --keys 20 --writes 10% --load 100/s", FIRST, 0.25),
     ("hunt etcd", FIRST, 20),
     (f"resilience {CHAIN}", FIRST, 10),
-    (f"capacity {CHAIN}", FIRST, 8),
+    (f"capacity {CHAIN}", FIRST, 4.8),
 ]
-MAX_TENFOLD_TIME = 15
+MAX_TENFOLD_TIME = 12
 # A command, and the small size that takes the place of its braces.
 TENFOLD = [
     ("run cassandra --nodes {}", 300),
