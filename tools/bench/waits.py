@@ -77,10 +77,10 @@ def compare(program: Path, folder: str, *lines: str) -> tuple[float, float]:
 
     They run in alternation, five times or until they have taken ten seconds. Raises if one fails.
     """
-    commands = [[Path(folder, word) if Path(folder, word).exists() else word
+    commands = [[str(Path(folder, word)) if Path(folder, word).exists() else word
                  for word in line.split()] for line in lines]
     rounds: list[list[float]] = []
-    while len(rounds) < 5 and sum(map(sum, rounds)) < 10:
+    while len(rounds) < 5 and sum(own + other for own, other in rounds) < 10:
         rounds.append([cpu_seconds(str(program), *words) for words in commands])
     return (statistics.median(own / other for own, other in rounds),
             statistics.median(own for own, _ in rounds))
