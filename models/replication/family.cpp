@@ -32,6 +32,9 @@ class RingScaling final : public ScenarioRules {
   }
 };
 
+/// A real system whose nodes change has so much data, unless the scenario says otherwise.
+constexpr Bytes usual_data_size = 1'000'000'000;
+
 /// What a ring needs to know of its scenario.
 class RingData final : public ScenarioRules {
  public:
@@ -42,7 +45,6 @@ class RingData final : public ScenarioRules {
     parameters.stacks_fallbacks = service.preset == "riak";
     // A ring that changes its size streams the rows from before the run, too.
     if (!service.initial_size || service.is_cluster()) return;
-    constexpr Bytes usual_data_size = 1'000'000'000;
     if (!service.preset.empty() && !parameters.data_size && !draft.is_given(service, "row_size"))
       parameters.data_size = usual_data_size;
     if (parameters.data_size && !parameters.row_size)
@@ -67,7 +69,7 @@ class InitialStates final : public ScenarioRules {
     if (key == "preferred_leader" &&
         service.parameter("failover") != ParameterValue(std::string("election")))
       return "this store does not move a running leader to its preferred_leader (for a switchover, "
-             "set promote_in from the start, and change promote_in)";
+             "change \"leader\")";
     const bool fails_back = service.model->name() == raft::Raft::name &&
                             service.parameter("failback_after") != ParameterValue();
     // The files of a storage engine outlive a restart, and keep the settings that they began with.
@@ -84,11 +86,15 @@ class InitialStates final : public ScenarioRules {
     auto& parameters = *static_cast<Parameters*>(service.parameters.get());
     replication::InitialState& initial = parameters.initial;
     initial.has_leader = !service.preset.empty();
-    initial.row_size =
-        parameters.row_size.value_or(service.preset.empty() ? 0 : draft.value_size_for(service));
+    std::optional<Bytes>& data_size = parameters.costs.data_size;
+    if (service.members && !service.preset.empty() && !data_size && !parameters.row_size)
+      data_size = usual_data_size;
+    const bool has_rows = !service.preset.empty() || data_size;
+    initial.row_size = parameters.row_size.value_or(has_rows ? draft.value_size_for(service) : 0);
     if (initial.row_size == 0) return;
     constexpr Bytes max_size = Bytes{1} << 60U;
-    const auto keys = static_cast<std::uint64_t>(draft.keys_asked_for(service));
+    const auto keys = std::max(static_cast<std::uint64_t>(draft.keys_asked_for(service)),
+                               data_size.value_or(0) / initial.row_size);
     initial.rows = std::min(keys / service.copies, max_size / initial.row_size);
   }
 };

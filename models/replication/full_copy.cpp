@@ -40,8 +40,13 @@ Task<bool> FullCopy::send(EndpointId to, Bytes size) {
     if (transfer->is_broken || context_.elapsed() > transfer->heard + connection_timeout)
       co_return false;
     sent = std::max(sent, transfer->stored);
-    for (; sent < std::min(size, transfer->stored + copy_window); sent += copy_chunk_size)
-      spawn_in_background(context_, send_chunk(transfer, std::min(copy_chunk_size, size - sent)));
+    for (; sent < std::min(size, transfer->stored + copy_window); sent += copy_chunk_size) {
+      const Bytes chunk = std::min(copy_chunk_size, size - sent);
+      if (costs_.copy_limit)
+        co_await background_sleep(context_,
+                                  from_seconds(static_cast<double>(chunk) / *costs_.copy_limit));
+      spawn_in_background(context_, send_chunk(transfer, chunk));
+    }
     const bool advanced =
         co_await transfer->progress.until(context_.endpoint(), transfer->stored + 1, progress_poll);
     stalled = advanced ? Duration::zero() : stalled + progress_poll;

@@ -48,7 +48,7 @@ class FullCopy {
       : context_(context),
         costs_(costs),
         initial_(initial),
-        is_used_(costs.copy_rate || costs.copy_delay || initial.rows > 0),
+        is_used_(costs.copy_rate || costs.copy_delay || costs.copy_limit || initial.rows > 0),
         on_disk_(durability != Durability::memory) {}
 
   /// Otherwise the snapshot message carries all the bytes.
@@ -84,6 +84,9 @@ class FullCopy {
   Task<ChunkStored> receive(CopyChunk chunk, bool is_empty);
   /// The latest copy to this node is incomplete.
   bool is_receiving() const { return received_.stored < receiving_.total; }
+  JoinProgress progress(bool has_backlog) const {
+    return {std::min(received_.stored, receiving_.total), receiving_.total, has_backlog};
+  }
 
  private:
   struct Transfer;

@@ -32,6 +32,7 @@ ServiceView view_of_copy(const ScenarioDraft& draft, const ServiceSettings& serv
     view.zones.push_back(topology.hosts[index_of(host)].zone);
     view.regions.push_back(topology.hosts[index_of(host)].region);
   }
+  view.roster = Roster::initial(service.members, nodes);
   return view;
 }
 

@@ -27,6 +27,14 @@ ParameterTable<ReplicaCosts> replica_cost_parameters() {
           .between(1e3, 1e13),
       duration("copy_delay", &C::copy_delay,
                "wait before a full copy starts; none by default (Redis: repl-diskless-sync-delay)"),
+      number("copy_limit", &C::copy_limit, Unit::bandwidth,
+             "throttle on each full copy; none by default (CockroachDB: "
+             "kv.snapshot_rebalance.max_rate)")
+          .between(1e3, 1e13),
+      number("data_size", &C::data_size, Unit::size,
+             "data from before the run, in all shards and without replicas, which a new node has "
+             "to copy; by default the rows of the keys, or 1GB for a preset whose nodes change")
+          .between(0, 1e16),
   };
 }
 

@@ -20,6 +20,8 @@ struct ReplicaCosts {
   std::optional<Bytes> retained_log;
   std::optional<double> copy_rate;
   std::optional<Duration> copy_delay;
+  std::optional<double> copy_limit;
+  std::optional<Bytes> data_size;
 };
 
 ParameterTable<ReplicaCosts> replica_cost_parameters();

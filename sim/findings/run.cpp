@@ -139,6 +139,7 @@ class RunFindings {
     for (const Finding& each : findings_of_shards(run_)) {
       if (each.id == "resharding") add(each);
     }
+    for (const Finding& each : findings_of_operations(run_)) add(each);
     if (const auto ratio = finding_of_ratio(run_); ratio && ratio->tone == Tone::bad) add(ratio);
   }
 

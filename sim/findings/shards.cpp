@@ -196,8 +196,9 @@ Findings findings_of_shards(const Summary& run) {
         share.known() && !(each.all().numbers("cross_shard_failures") > 0))
       found.push_back(finding(CrossShard{share}));
   }
-  for (const auto& [service, hot, moves, fan_out] : run.diagnosis.sharding) {
+  for (const auto& [service, hot, moves, fan_out, leader_moves] : run.diagnosis.sharding) {
     for (const summary::Resharding& move : moves) {
+      if (move.is_operated()) continue;
       // The metric counts only the bytes of the measured time.
       const bool is_counted =
           moves.size() == 1 && move.from >= run.warmup && !(move.to > run.duration);

@@ -64,6 +64,7 @@ template <class T>
 std::string with_setting(const T& event) {
   return event.text + (event.setting.empty() ? "" : " (" + event.setting + ")");
 }
+Findings findings_of_operations(const Summary& run);
 /// Says why the keys did not simply spread evenly, as a clause. Otherwise it is empty.
 std::string uneven_move_text(const summary::Resharding& move);
 /// `affected`: whom the episode hit, if not all.

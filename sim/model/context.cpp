@@ -20,6 +20,7 @@ Upstream Upstream::copy(std::uint32_t number) const {
   one.resolver = resolver;
   one.window = window;
   one.front_door = front_door;
+  one.members = members;
   return one;
 }
 

@@ -20,6 +20,7 @@
 #include "sim/model/endpoint.hpp"
 #include "sim/model/exchange.hpp"
 #include "sim/model/first_rows.hpp"
+#include "sim/model/operable.hpp"
 #include "sim/model/request.hpp"
 #include "sim/model/resource.hpp"
 
@@ -82,6 +83,8 @@ struct Upstream {
   std::optional<std::uint32_t> initial_size{};
   KeyLayout* layout = nullptr;
   const FrontDoor* front_door = nullptr;  ///< null unless it is a managed service
+  /// It says which nodes serve, if changes set the members of a store. Otherwise it is null.
+  const Deployment* members = nullptr;
 
   /// One of them by itself.
   Upstream copy(std::uint32_t number) const;
@@ -113,6 +116,7 @@ struct ServiceView {
   KeyLayout* layout = nullptr;  ///< null before there are nodes
   /// The views of all replica groups of the service, this one included. Null likewise.
   const std::vector<ServiceView>* groups = nullptr;
+  Roster roster{};
 };
 
 class Context {

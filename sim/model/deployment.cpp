@@ -66,6 +66,7 @@ Deployment::Deployment(Service& service)
   for (std::size_t number = 0; number < places_.size(); ++number) {
     places_[number].cores = service.endpoint(number).machine().cores();
     most_cores_ = std::max(most_cores_, places_[number].cores);
+    set_registered(number, true);
     if (number < nodes_) continue;
     places_[number].stage = Stage::away;
     set_registered(number, false);
@@ -97,6 +98,36 @@ void Deployment::for_host(std::size_t number, Visit visit) {
   if (const auto others = cohosted_.find(number); others != cohosted_.end()) {
     for (const Cohosted& other : others->second) visit(*other.deployment, other.number);
   }
+}
+
+std::size_t Deployment::first_on(HostId host) const {
+  const std::vector<HostId>& hosts = service_.settings().hosts;
+  return static_cast<std::size_t>(std::ranges::find(hosts, host) - hosts.begin());
+}
+
+void Deployment::use_host(HostId host, bool is_used) {
+  const std::size_t number = first_on(host);
+  if (is_used) {
+    places_[number].release = stable_release_;
+    prepare(number, Stage::starting);
+    start(number);
+  } else {
+    register_host(host, false);
+    stop(number);
+  }
+  places_[number].counted = is_used;
+  nodes_ = static_cast<std::size_t>(std::ranges::count(places_, true, &Place::counted));
+  if (is_used) peak_nodes_ = std::max(peak_nodes_, nodes_);
+}
+
+void Deployment::register_host(HostId host, bool registered) {
+  for_host(first_on(host), [&](Deployment& owner, std::size_t each) {
+    if (&owner != this) owner.set_registered(each, registered);
+  });
+}
+
+bool Deployment::is_registered(EndpointId node) const {
+  return is_registered(service_.number_of(node));
 }
 
 /// A host whose shards have not joined, or have left, takes the release at once.
@@ -180,7 +211,8 @@ double Deployment::canary_share() const {
 }
 
 void Deployment::set_registered(std::size_t number, bool registered) {
-  registered = registered && places_[number].stage == Stage::running;
+  registered = registered && places_[number].stage == Stage::running &&
+               service_.state_of(number) == MemberState::member;
   if (std::exchange(places_[number].registered, registered) != registered) ++revision_;
 }
 

@@ -20,7 +20,9 @@
 #include <vector>
 
 #include "sim/core/time.hpp"
+#include "sim/engine/topology.hpp"
 #include "sim/model/draining.hpp"
+#include "sim/model/observer.hpp"
 
 namespace faultline {
 
@@ -60,6 +62,9 @@ class Deployment {
   void roll_out(const Rollout& rollout);
   /// Restarts each node of `part`, such as a router, with its host. It keeps its own release.
   void restart_with_hosts(Deployment& part);
+  /// Starts or stops all that runs on a host, at once. The operator of a store decides that.
+  void use_host(HostId host, bool is_used);
+  void register_host(HostId host, bool registered);
   std::size_t nodes() const { return nodes_; }
   /// The largest number that set_nodes() has ordered so far.
   std::size_t peak_nodes() const { return peak_nodes_; }
@@ -73,6 +78,7 @@ class Deployment {
   // What the operator tells balancers and callers, as Kubernetes' endpoints do. It knows nothing of
   // crashes: those are for health checks to find.
   bool is_registered(std::size_t number) const { return places_[number].registered; }
+  bool is_registered(EndpointId node) const;
   bool is_canary(std::size_t number) const;
   /// The share of requests that is meant for the canaries; 0 if none is registered.
   double canary_share() const;
@@ -109,6 +115,7 @@ class Deployment {
   /// Calls `visit(deployment, number)` for the node and for the processes that restart with it.
   template <class Visit>
   void for_host(std::size_t number, Visit visit);
+  std::size_t first_on(HostId host) const;
   void skip_unused_hosts();
   bool has_leader(std::size_t number);
   void reconcile();

@@ -5,11 +5,13 @@
 #include <algorithm>
 #include <cstdint>
 #include <functional>
+#include <string>
 #include <string_view>
 #include <vector>
 
 #include "sim/check/history/operation.hpp"
 #include "sim/core/time.hpp"
+#include "sim/engine/topology.hpp"
 
 namespace faultline {
 
@@ -56,7 +58,29 @@ struct Resharding {
   }
 };
 
+/// A change that the operator of a store has begun (operable.hpp).
+struct StoreOperation {
+  enum class Kind : std::uint8_t { replicas, hosts, leader };
+  Kind kind = Kind::replicas;
+  Time at{};
+  Time ended = never;
+  Time superseded = never;  ///< A later change took its place then.
+  // A change of the size has these.
+  std::size_t before = 0;
+  std::size_t after = 0;
+  std::size_t replicas = 0;  ///< All groups together have so many afterwards.
+  std::size_t planned_copies = 0;
+  Bytes bytes_each = 0;
+  double copied_bytes = 0;
+  // A change of the leader has these.
+  std::string place{};
+  std::size_t switchovers = 0;
+  bool promoted = false;
+  bool needed_majority = false;  ///< No leader was in reach, and the store promotes nobody.
+};
+
 struct KeyLayout {
+  std::vector<StoreOperation> operations;
   /// Those that were ordered so far. Nodes learn of each by Node::reconfigure().
   std::vector<Resharding> reshardings;
   Deployment* deployment = nullptr;

@@ -32,6 +32,8 @@ class Observer {
   virtual void holds(EndpointId node, Key key, Value value) = 0;
   /// The replica on `node` holds nothing any more (its disk is lost).
   virtual void emptied(EndpointId node) = 0;
+  /// The state of `node` in the roster of its replica group has changed.
+  virtual void members_changed(EndpointId /*node*/) {}
 
   // Of a service in several copies, among which keys move: `node` stands for its copy.
   /// From now on `key` is kept there, and what others have of it is left over.

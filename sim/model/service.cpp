@@ -43,6 +43,7 @@ Service::Service(World& world, const Topology& topology, Settings settings)
       view.initial_size = settings_.initial_size;
       view.layout = layout_.get();
       view.groups = &views_;
+      view.roster = Roster::initial(settings_.members, each);
       if (copy < settings_.initial_size.value_or(settings_.copies)) layout_->owners.push_back(copy);
     }
     const HostId host = settings_.hosts[position];
@@ -56,7 +57,7 @@ Service::Service(World& world, const Topology& topology, Settings settings)
     view.regions.push_back(topology.hosts[index_of(host)].region);
     view.zones.push_back(topology.hosts[index_of(host)].zone);
     instance.installed = position + settings_.spare < settings_.hosts.size();
-    instance.endpoint.refuse_connections(!instance.installed);
+    instance.endpoint.refuse_connections(!instance.installed || !view.roster.serves(number));
     view.running += instance.installed;
   }
   deployment_ = std::make_unique<Deployment>(*this);
@@ -113,6 +114,8 @@ void Service::remove(std::size_t number) {
 
 void Service::run_if_due(Instance& instance) {
   if (instance.node || instance.crashed || !instance.installed) return;
+  if (instance.context.service().roster[instance.context.number()] == MemberState::absent)
+    return instance.endpoint.refuse_connections(true);
   const bool had_replica = !instance.starts_and_stops.empty() && settings_.model->keeps_data();
   instance.starts_and_stops.push_back(world_.queue.now());
   Observer* const told = had_replica ? world_.observer : nullptr;
@@ -157,10 +160,36 @@ void Service::crash(std::size_t number, DiskFate fate, bool with_host) {
       instance.durable->lose_unstable();
       break;
     case DiskFate::lost:
-      instance.durable = settings_.model->make_durable();
-      instance.durable->set_journaled(settings_.journaled);
-      if (world_.observer != nullptr) world_.observer->emptied(instance.endpoint.id());
+      erase_disk(instance);
       break;
+  }
+}
+
+void Service::erase_disk(Instance& instance) {
+  instance.durable = settings_.model->make_durable();
+  instance.durable->set_journaled(settings_.journaled);
+  if (world_.observer != nullptr) world_.observer->emptied(instance.endpoint.id());
+}
+
+void Service::follow_roster(std::size_t number) {
+  Instance& instance = *nodes_[number];
+  if (world_.observer != nullptr) world_.observer->members_changed(instance.endpoint.id());
+  deployment_->set_registered(number, true);
+  if (state_of(number) == MemberState::absent) {
+    if (instance.node) instance.node->hang_up();
+    if (!instance.crashed) instance.endpoint.refuse_connections(true);
+    stop(instance);
+    erase_disk(instance);
+  }
+  reconfigure(copy_of(number));
+  run_if_due(instance);
+}
+
+bool Service::has_crashed(std::size_t number) const { return nodes_[number]->crashed; }
+
+void Service::reconfigure(std::uint32_t copy) {
+  for (const EndpointId each : views_[copy].nodes) {
+    if (Node* const running = node(number_of(each))) running->reconfigure();
   }
 }
 
@@ -174,9 +203,7 @@ void Service::expect_stop(std::size_t number) {
 }
 
 void Service::reconfigure() {
-  for (const auto& instance : nodes_) {
-    if (instance->node) instance->node->reconfigure();
-  }
+  for (std::uint32_t copy = 0; copy < copies(); ++copy) reconfigure(copy);
 }
 
 void Service::settle_accounts() {
@@ -207,6 +234,7 @@ Upstream Service::as_upstream() {
   upstream.contact = contact();
   upstream.copies = copies();
   if (copies() == 1) upstream.deployment = deployment_.get();
+  if (settings_.members) upstream.members = deployment_.get();
   upstream.library = settings_.library;
   upstream.initial_size = settings_.initial_size;
   upstream.layout = layout_.get();

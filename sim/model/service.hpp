@@ -40,6 +40,8 @@ class Service {
     std::vector<Release> releases{};
     const LibrarySettings* library = nullptr;     ///< see Upstream
     std::optional<std::uint32_t> initial_size{};  ///< see ServiceView
+    std::optional<std::size_t> members{};         ///< see Roster::initial()
+    bool shares_hosts = false;  ///< Each replica group has a place on every host of the service.
   };
 
   /// Creates the nodes, down; random streams are named after them ("store/3").
@@ -94,6 +96,16 @@ class Service {
   std::size_t releases() const { return settings_.releases.size() + 1; }
   /// See Node::reconfigure().
   void reconfigure();
+  void reconfigure(std::uint32_t copy);
+  /// The operator calls follow_roster() for each node whose state it changes there. An absent node
+  /// stops and loses its data.
+  Roster& roster(std::uint32_t copy) { return views_[copy].roster; }
+  void follow_roster(std::size_t number);
+  MemberState state_of(std::size_t number) const {
+    return views_[copy_of(number)].roster[number % views_.front().nodes.size()];
+  }
+  /// Whether a fault keeps the node down, or would if it were to run.
+  bool has_crashed(std::size_t number) const;
   /// See Node::settle_accounts().
   void settle_accounts();
   bool up(std::size_t number) const;
@@ -137,6 +149,7 @@ class Service {
   struct Instance;
   void run_if_due(Instance& instance);
   void stop(Instance& instance);
+  void erase_disk(Instance& instance);
 
   World& world_;
   Settings settings_;

@@ -118,7 +118,8 @@ void Run::build_services() {
         Service::Settings{settings.name, settings.model, settings.parameters, settings.hosts,
                           settings.copies, journaled, settings.spare, settings.surge,
                           settings.lifecycle, settings.releases, settings.library,
-                          settings.initial_size}));
+                          settings.initial_size, settings.members,
+                          settings.shards_share_process && settings.is_cluster()}));
     services.push_back(services_.back().get());
   }
   std::vector<const Service*> keepers;

@@ -81,6 +81,12 @@ class ScenarioRules {
                                                    std::string_view /*key*/) const {
     return std::nullopt;
   }
+  /// Why an operator cannot make that node of a replica group its leader (what to do instead).
+  virtual std::optional<std::string> refuse_leader(const ServiceSettings& /*service*/,
+                                                   const ServiceView& /*group*/,
+                                                   std::uint32_t /*number*/) const {
+    return std::nullopt;
+  }
   /// Adds to `out` how a settled service shrinks, if it has one of the family's models.
   virtual void declare_scaling(const ScalingContext& /*context*/,
                                const ServiceSettings& /*service*/, Scaling& /*out*/) const {}

@@ -36,6 +36,8 @@ struct ServiceSettings : Conduct {
   std::string client_assumption{};   ///< the one of them that does not hold for a driver
   std::string silence_assumption{};  ///< the one that does not matter if only processes die
   std::optional<std::uint32_t> initial_size{};  ///< see ServiceView
+  /// If changes set its members, each replica group begins with its first so many nodes.
+  std::optional<std::size_t> members{};
   /// Of a service with "shards" (sim/scenario/cluster): the hosts that its shards share.
   std::vector<HostId> cluster_hosts{};
   std::string part_of{};  ///< of its routers and its map store: the name of that service
@@ -55,6 +57,7 @@ struct ServiceSettings : Conduct {
   /// The name under which the time that requests spend in it is reported.
   const std::string& hop_name() const { return embedded ? part_of : name; }
   std::size_t nodes_each() const { return hosts.size() / copies; }
+  std::size_t members_each() const { return members.value_or(nodes_each()); }
   /// The value of a parameter that its model has.
   ParameterValue parameter(std::string_view key) const {
     return model->parameters().read(parameters.get(), key);

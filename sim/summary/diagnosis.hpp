@@ -282,10 +282,18 @@ struct Resharding {
   Measured ring_delay;           ///< The nodes of a ring wait so long in all.
   std::string small_rack;        ///< A node in this zone keeps more than its share of a ring.
   Measured small_rack_share;
+  // The operator of a store has the units "replica", "host" and "leader", and these fields.
+  Measured copies, bytes;  ///< So many new replicas copy so many bytes in all.
+  Measured superseded;     ///< A later change took its place then.
+  std::string place;       ///< The leaders were to move here.
+  Measured switchovers;
+  bool promoted = false, needed_majority = false;
+  bool is_operated() const { return unit != "shard" && unit != "node"; }
   /// The length of a move that outlasts the run is a projection.
   double length() const { return (to.known() ? to : would_end) - from; }
   FAULTLINE_FIELDS(unit, from, to, moved, interrupted, by_slot, before, during, after, progress,
-                   would_end, chunk, ring_delay, small_rack, small_rack_share)
+                   would_end, chunk, ring_delay, small_rack, small_rack_share, copies, bytes,
+                   superseded, place, switchovers, promoted, needed_majority)
 };
 
 struct FanOut {
@@ -299,7 +307,8 @@ struct Sharding {
   std::optional<HotShard> hot_shard;
   std::vector<Resharding> reshardings;
   std::optional<FanOut> fan_out;
-  FAULTLINE_FIELDS(hot_shard, reshardings, fan_out)
+  std::vector<Resharding> leader_moves;
+  FAULTLINE_FIELDS(hot_shard, reshardings, fan_out, leader_moves)
 };
 
 /// A bar of a request's waterfall. A call spent the time from `arrived` to `replied` in its node.

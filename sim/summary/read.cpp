@@ -211,8 +211,9 @@ void add_waits(Episode& episode, const Summary& run) {
 
 void complete_diagnosis(Summary& run) {
   Diagnosis& diagnosis = run.diagnosis;
-  for (auto& [service, hot, moves, fan_out] : diagnosis.sharding) {
-    if (hot) hot->has_transactions = !run.services[service].isolation.empty();
+  for (Sharding& each : diagnosis.sharding) {
+    if (each.hot_shard)
+      each.hot_shard->has_transactions = !run.services[each.name].isolation.empty();
   }
   if (diagnosis.paths) {
     for (Path& each : diagnosis.paths->rows)

@@ -75,6 +75,8 @@ class Election : public FailoverProtocol {
     if (term == leadership.term()) spawn(campaign(true));
   }
 
+  bool promote_by_hand() override { return false; }
+
   Obstacle without_quorum(const Inquiry& inquiry) const override {
     if (parameters_.available()) return {};
     const auto votes = std::ranges::count_if(group.voters(), [&](EndpointId each) {
@@ -183,7 +185,8 @@ class Election : public FailoverProtocol {
   Task<bool> prepare_campaign() {
     const std::uint64_t watch = watch_;
     // A voter that may not lead would else refuse every candidate that is behind it, for ever.
-    if (parameters_.promote_in && leadership.term() > 0) {
+    if ((parameters_.promote_in || !context_.service().roster.is_fixed()) &&
+        leadership.term() > 0) {
       std::vector<EndpointId> sources = other_voters();
       std::erase_if(sources, [this](EndpointId each) { return group.member(each).may_lead; });
       co_await catch_up(std::move(sources), short_wait());
@@ -235,7 +238,7 @@ class Election : public FailoverProtocol {
     // Only what a majority of the voters has survives an election.
     std::vector<EndpointId> replicas = other_voters();
     std::erase_if(replicas, [this](EndpointId each) { return !group.member(each).has_data; });
-    const bool enough = static_cast<std::size_t>(*parameters_.acks) <= replicas.size();
+    const bool enough = group.members().acks() <= replicas.size();
     replica.begin_reign(switchover ? elected_in_switchover : EventKind::leader_elected,
                         enough ? &replicas : nullptr);
   }

@@ -9,6 +9,9 @@ inline constexpr Reason switchover{Reason::Role::change,
                                    "{node} took over as leader in a switchover"};
 inline constexpr EventKind elected_in_switchover = EventKind::leader_elected.with(switchover);
 
+inline constexpr Reason manual_promotion{Reason::Role::change, "an operator promoted {node}"};
+inline constexpr EventKind promoted_by_hand = EventKind::leader_elected.with(manual_promotion);
+
 inline constexpr EventKind leader_resumed = EventKind::leader_elected.with(reasons::resumption);
 
 inline constexpr Reason empty_leader{

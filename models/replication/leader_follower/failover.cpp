@@ -1,4 +1,4 @@
-// failover: none. The first leader leads for ever.
+// failover: none. The first leader leads until an operator appoints another.
 #include "models/replication/leader_follower/failover.hpp"
 
 #include "models/replication/leader_follower/leader_follower.hpp"
@@ -14,9 +14,38 @@ constexpr ObstacleKind keeps_quorum{"leader_unreachable",
 }  // namespace
 
 void FailoverProtocol::join(bool) {
-  if (group.first_leader() != self()) return;
+  if (group.appointment().leader != self()) return;
   leadership.claim_term(leadership.term() + 1);
   replica.begin_reign(EventKind::leader_appointed, nullptr);
+}
+
+void FailoverProtocol::members_changed() {
+  if (!leadership.leading()) return;
+  const bool only_voters =
+      parameters_.failover == Failover::election && group.members().acks() < group.voters().size();
+  for (Follower& each : followers) {
+    const Member& member = group.member(each.node);
+    each.waited_for = member.acknowledges() && (member.votes || !only_voters);
+  }
+}
+
+void FailoverProtocol::release(std::optional<EndpointId> chosen) {
+  if (chosen && !parameters_.elects()) group.appointment().leader = *chosen;
+}
+
+void FailoverProtocol::take_over(Term) {
+  if (group.appointment().leader == self()) take_office(elected_in_switchover);
+}
+
+bool FailoverProtocol::promote_by_hand() {
+  if (recovery.has_its_log()) take_office(promoted_by_hand);
+  return true;
+}
+
+void FailoverProtocol::take_office(const EventKind& election) {
+  group.appointment().leader = self();
+  replica.adopt(std::max(group.appointment().term, leadership.term()) + 1);
+  replica.begin_reign(election, nullptr);
 }
 
 Task<Vote> FailoverProtocol::vote(EndpointId, VoteRequest) {
@@ -31,7 +60,7 @@ Index FailoverProtocol::acknowledged() const {
 
 Obstacle FailoverProtocol::without_quorum(const Inquiry&) const { return {}; }
 Obstacle FailoverProtocol::as_candidate(const Inquiry&) const {
-  return {&no_failover, "failover", "\"election\"", group.first_leader()};
+  return {&no_failover, "failover", "\"election\"", group.appointment().leader};
 }
 std::size_t FailoverProtocol::acks() const { return followers.required_acks(); }
 

@@ -56,6 +56,8 @@ class FailoverProtocol : public FailoverContext {
   /// A follower has announced its clean stop.
   virtual void follower_leaves() {}
   virtual void stepped_down() {}
+  /// A node has begun or finished to join or to leave. A leader chooses anew whom writes wait for.
+  virtual void members_changed();
 
   // For obstacles (obstacles.cpp); see GroupMember.
   virtual Obstacle without_quorum(const Inquiry& inquiry) const;
@@ -80,10 +82,12 @@ class FailoverProtocol : public FailoverContext {
   virtual Task<bool> can_hand_over();
   /// Whether a leader that keeps running learns of it in time.
   virtual bool pauses_writes() const { return true; }
-  /// The leader has stepped down.
-  virtual void release() {}
+  /// The leader has stepped down, in favour of `chosen` if an operator has named that node.
+  virtual void release(std::optional<EndpointId> chosen);
   /// The leader of `term` is gone, and this node is to succeed it.
-  virtual void take_over(Term /*term*/) {}
+  virtual void take_over(Term term);
+  /// See Operable::promote().
+  virtual bool promote_by_hand();
 
  protected:
   /// The protocol at another node; null if that is down. Only obstacles may look at it.
@@ -91,6 +95,9 @@ class FailoverProtocol : public FailoverContext {
   void report_empty_leader();
 
   Obstacle refusal_;
+
+ private:
+  void take_office(const EventKind& election);
 };
 
 }  // namespace faultline::leader_follower

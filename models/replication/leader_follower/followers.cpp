@@ -10,30 +10,40 @@ namespace faultline::leader_follower {
 
 void Followers::reset(const std::vector<EndpointId>* waited_for) {
   all_.clear();
-  for (const EndpointId peer : group_.peers()) {
+  for (const EndpointId peer : nodes()) {
+    if (peer == self()) continue;
     Follower follower;
     follower.node = peer;
     follower.next = log().last() + 1;
     follower.has_data = group_.member(peer).has_data;
-    follower.waited_for =
-        waited_for != nullptr ? std::ranges::count(*waited_for, peer) > 0 : follower.has_data;
+    follower.waited_for = waited_for != nullptr ? std::ranges::count(*waited_for, peer) > 0
+                                                : group_.member(peer).acknowledges();
     all_.push_back(follower);
   }
   shippable_ = log().last();
   acks_timed_out_ = false;
 }
 
+void Followers::follow_group() {
+  for (Follower& each : all_) {
+    const Member& member = group_.member(each.node);
+    if (member.has_data == each.has_data) continue;
+    each = {.node = each.node,
+            .has_data = member.has_data,
+            .waited_for = false,
+            .next = shippable_ + 1};
+  }
+}
+
 std::size_t Followers::required_acks() const {
-  std::size_t acks = 0;
+  std::size_t acks = group_.members().acks();
   switch (*parameters_.replication) {
     case Replication::asynchronous:
       return 0;
     case Replication::semi_synchronous:
-      acks = static_cast<std::size_t>(*parameters_.acks);
       if (flawed(Flaw::acknowledges_early)) --acks;  // the flaw: almost as many
       break;
     case Replication::synchronous:
-      acks = static_cast<std::size_t>(*parameters_.acks);
       break;
   }
   // Availability: whoever cannot be reached is not waited for.
@@ -57,7 +67,7 @@ Index Followers::acknowledged_by(std::size_t acks) const {
     if (follower.waited_for)
       indexes_.push_back(std::min(follower.match, follower.counted.value_or(follower.match)));
   }
-  return reached_by(acks, indexes_);
+  return acks <= indexes_.size() ? reached_by(acks, indexes_) : 0;
 }
 
 void Followers::stop_waiting() {

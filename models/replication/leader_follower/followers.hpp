@@ -19,19 +19,20 @@ struct Follower {
   bool waited_for = true;  ///< its acknowledgements count
   bool leaving = false;
   bool follows_another = false;
-  Index match = 0;               ///< it has all up to here
-  std::optional<Index> counted;  ///< of `match`, if not all counts for a commit yet
-  Index next = 1;                ///< the entry to send next
-  Index missed = 0;              ///< the last entry that was sent while it was away
-  bool probing = true;           ///< where the logs agree is not known yet
-  bool in_snapshot = false;      ///< a snapshot is on its way
-  Time installed = Time::min();  ///< when it last said that it has one
+  Index match = 0;                 ///< it has all up to here
+  std::optional<Index> counted{};  ///< of `match`, if not all counts for a commit yet
+  Index next = 1;                  ///< the entry to send next
+  Index missed = 0;                ///< the last entry that was sent while it was away
+  bool probing = true;             ///< where the logs agree is not known yet
+  bool in_snapshot = false;        ///< a snapshot is on its way
+  Time installed = Time::min();    ///< when it last said that it has one
   Time entries_sent = Time::min();
   // Many rows may be on their way, which all that follows overtakes.
   Index bundle = 0;                  ///< the last entry of them
   Index advanced = 0;                ///< how far it was when it last missed some,
   Time patient_until = Time::min();  ///< and until when that is no reason to send them again
   Time contact = Time::min();        ///< when we sent the latest message that it has answered
+  std::optional<Index> join_goal{};  ///< It has caught up once it has this entry.
   Duration round_trip{0};            ///< of its latest answer; only the diagnosis reads it
 };
 
@@ -42,6 +43,8 @@ class Followers : Part {
 
   /// A reign begins. `waited_for`: those whose acknowledgements count; all with data if it is null.
   void reset(const std::vector<EndpointId>* waited_for);
+  /// Forgets all about a node that has left the group, or has come to join it.
+  void follow_group();
 
   auto begin() { return all_.begin(); }
   auto end() { return all_.end(); }

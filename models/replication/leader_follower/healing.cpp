@@ -23,6 +23,7 @@ Task<> LeaderFollower::send_snapshot(EndpointId to) {
   const Term term = this->term();
   auto image = std::make_shared<Image>(disk().image());
   if (disk().has_first_rows) image->size += copy_.unwritten_beside(image->table);
+  if (parameters_.shared_storage == true) image->size = 0;  // All nodes read the same volume.
   if (copy_.is_used()) {
     const bool copied = co_await copy_.send(to, std::exchange(image->size, 0));
     if (!leadership_.leads(term)) co_return;

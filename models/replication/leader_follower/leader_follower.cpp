@@ -42,11 +42,11 @@ Task<Response> prefer(EndpointId node) {
 
 std::vector<EndpointId> LeaderFollower::replica_nodes(const Parameters& parameters,
                                                       const ServiceView& service, Key) {
-  if (!parameters.witnesses) return service.nodes;
+  if (!parameters.witnesses && service.roster.is_fixed()) return service.nodes;
   const Members members(parameters, service);
   std::vector<EndpointId> replicas;
   for (std::size_t number = 0; number < service.nodes.size(); ++number) {
-    if (members[number].has_data) replicas.push_back(service.nodes[number]);
+    if (members[number].acknowledges()) replicas.push_back(service.nodes[number]);
   }
   return replicas;
 }
@@ -111,7 +111,7 @@ void LeaderFollower::start() {
   if (!parameters_.save_points.empty())
     spawn(take_snapshots(context_.endpoint(), parameters_, durable_, first_boot || was_saved));
 
-  if (!parameters_.elects()) leadership_.set_leader(group_.first_leader());
+  if (!parameters_.elects()) leadership_.set_leader(group_.appointment().leader);
   if (first_boot) {
     disk().member.set(true);
     disk().has_first_rows = true;
@@ -141,6 +141,7 @@ ServerRole LeaderFollower::on(EndpointId, Hello) {
     role.leader = *leadership_.leader();
     role.quorum_silence = now() - leadership_.last_heard();
   }
+  if (group_.own().state != MemberState::member && !leading()) return role;
   role.takes_writes = leading() || (parameters_.forward && role.leader != no_endpoint);
   if (*parameters_.read_from == ReadFrom::leader) {
     role.takes_reads = role.takes_writes;
@@ -159,6 +160,7 @@ ServerRole LeaderFollower::on(EndpointId, Hello) {
 
 Task<Response> LeaderFollower::serve(Request request) {
   if (failover_->refusal()) return unavailable();
+  if (group_.own().state == MemberState::joining) return no_data();
   if (request.reads() && *parameters_.read_from != ReadFrom::leader) {
     if (!group_.own().has_data && !parameters_.forward && !needs_leader(request)) {
       // Clients learn to read elsewhere, and that a witness is not even a last resort.
@@ -441,7 +443,8 @@ Task<Response> LeaderFollower::ask_leader(Request request) {
 
 bool LeaderFollower::serves_reads(const Follower& follower) const {
   const Duration silence = 2 * parameters_.heartbeat + 4 * context_.distance(follower.node);
-  return follower.has_data && !(follower.in_snapshot && copy_.is_used() && !reads_during_copy()) &&
+  return follower.has_data && group_.member(follower.node).state == MemberState::member &&
+         !(follower.in_snapshot && copy_.is_used() && !reads_during_copy()) &&
          now() <= std::max(follower.contact, leadership_.reign_began()) + silence;
 }
 

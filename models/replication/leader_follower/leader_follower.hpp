@@ -120,6 +120,7 @@ class LeaderFollower : public LedNode<LeaderFollower>,
                        public PlannedRestart,
                        public RollsBack,
                        public GroupMember,
+                       public Operable,
                        public Inspectable,
                        public AppliesLog,
                        public replication::CopyReceiver,
@@ -129,7 +130,7 @@ class LeaderFollower : public LedNode<LeaderFollower>,
                        private Replay::Listener {
  public:
   using Implements = Interfaces<ConditionalWrites, InteractiveTransactions, PrimaryReads,
-                                ExternalLeaderLock, Flushable>;
+                                ExternalLeaderLock, Flushable, Operable>;
   using Parameters = leader_follower::Parameters;
   using Durable = leader_follower::Durable;
   static constexpr std::string_view name = "leader_follower";
@@ -175,7 +176,7 @@ class LeaderFollower : public LedNode<LeaderFollower>,
                          (switchover_.stopping() || is_terminating());
     failover_->process_ends();
   }
-  void reconfigure() override { group_.reconfigure(parameters_); }
+  void reconfigure() override;
   std::optional<Time> leading_since() const override {
     return leading() ? std::optional(leadership_.elected_at()) : std::nullopt;
   }
@@ -197,6 +198,18 @@ class LeaderFollower : public LedNode<LeaderFollower>,
   /// Lag counts until this replica has applied an entry (model/log_progress.hpp).
   Gauges gauges() const override;
   std::optional<ApplyProgress> apply_progress() const override;
+
+  // The operator's calls are in operations.cpp.
+  std::optional<Term> leading_term() const override {
+    return leading() ? std::optional(term()) : std::nullopt;
+  }
+  bool add_member(std::uint32_t number) override;
+  bool remove_member(std::uint32_t number) override;
+  void hand_over_to(std::uint32_t number) override { switchover_.begin_for(nodes()[number]); }
+  bool promote() override { return failover_->promote_by_hand(); }
+  JoinProgress join_progress() const override {
+    return copy_.progress(replay_.queue().has_backlog());
+  }
 
   using LedNode::on;
   void on(EndpointId from, const Heartbeat& heartbeat);
@@ -327,6 +340,8 @@ class LeaderFollower : public LedNode<LeaderFollower>,
   bool outranked_by(const Reign& rival) const;
   void outbid(Term term);
 
+  bool may_change_members();  // operations.cpp
+
   // Replication (replication.cpp).
   Index append(Entry entry);
   Index append(const Rows& rows);  // bundles.cpp
@@ -424,6 +439,7 @@ class LeaderFollower : public LedNode<LeaderFollower>,
   WaitingLine<Index> commits_;
   WaitingLine<Index> applications_;    ///< read_uncommitted: for entries to be in the table
   std::unordered_set<Value> settled_;  ///< conflicts that were counted
+  Position first_with_members_;        ///< the entry that may_change_members() waits for
 
   // As follower.
   LeaderLink link_;

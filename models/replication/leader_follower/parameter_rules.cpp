@@ -305,7 +305,8 @@ bool undoes_reads(const Parameters& parameters, const ServiceView& service) {
 }  // namespace
 
 void LeaderFollower::settle(Parameters& parameters, const ServiceView& service, Settlement& out) {
-  const std::size_t nodes = service.nodes.size();
+  const std::size_t nodes = service.nodes.size() - static_cast<std::size_t>(std::ranges::count(
+                                                       service.roster.states, MemberState::absent));
   const auto problem = [&](const char* parameter, std::string message) {
     out.problems.push_back({parameter, std::move(message)});
   };
@@ -321,6 +322,11 @@ void LeaderFollower::settle(Parameters& parameters, const ServiceView& service, 
   }
   const auto given_acks = parameters.acks;
   derive(parameters, members, out);
+  // The scenario as run has to say that this number follows the members.
+  if (!given_acks && !service.roster.is_fixed() &&
+      parameters.replication != Replication::asynchronous)
+    parameters.acks->keyword =
+        parameters.replication == Replication::synchronous ? "all" : "majority";
   settle_log_flush(parameters, out);
   settle_save_points(parameters, out);
   refuse_what_failover_lacks(parameters, !service.upstreams.empty(), out);
@@ -415,12 +421,14 @@ Claims LeaderFollower::claims(const Parameters& parameters, const ServiceView& s
       parameters.on_partition == OnPartition::availability || undoes_reads(parameters, service)
           ? Claims::Partition::availability
           : Claims::Partition::consistency;
-  auto needed = static_cast<std::int64_t>(Members(parameters, service).majority_acks());
+  const Members members(parameters, service);
+  auto needed = static_cast<std::int64_t>(members.majority_acks());
   // A coordinator promotes no node that may lack a write, if any follower had to acknowledge it.
   if (parameters.failover == Failover::external) needed = std::min<std::int64_t>(needed, 1);
   if (parameters.shared_storage == true) needed = 0;
   const bool majority_has_it =
-      parameters.failover == Failover::none || parameters.acks.value_or(0) >= needed;
+      (parameters.failover == Failover::none && !service.roster.has_promoted) ||
+      std::cmp_greater_equal(members.acks(), needed);
   const bool consistent = majority_has_it && parameters.read_from == ReadFrom::leader;
   claims.otherwise = consistent ? Claims::Else::consistency : Claims::Else::latency;
   if (consistent && undoes_reads(parameters, service)) claims.caveat = reads_are_undone;

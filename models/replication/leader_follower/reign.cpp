@@ -32,6 +32,7 @@ void LeaderFollower::begin_reign(const EventKind& election,
 }
 
 Task<> LeaderFollower::reign(Term term) {
+  if (!parameters_.elects()) group_.appointment().term = std::max(group_.appointment().term, term);
   while (leadership_.leads(term)) {
     if (const EventKind* reason =
             parameters_.fenced() ? failover_->reason_to_step_down() : nullptr) {

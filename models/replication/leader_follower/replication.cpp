@@ -111,13 +111,17 @@ Reign LeaderFollower::reign_for(const Follower& follower) const {
 }
 
 void LeaderFollower::broadcast_heartbeat() {
-  for (const Follower& follower : followers_)
-    tell(follower.node, Heartbeat{reign_for(follower), log().first()});
+  for (const Follower& follower : followers_) {
+    if (follower.has_data || group_.member(follower.node).is_present())
+      tell(follower.node, Heartbeat{reign_for(follower), log().first()});
+  }
 }
 
 void LeaderFollower::on(EndpointId from, const Followed& answer) {
   if (answer.term > term()) {
-    if (!parameters_.elects()) {
+    if (!parameters_.elects() && group_.appointment().leader != self()) {
+      adopt(answer.term);  // An operator has promoted another node.
+    } else if (!parameters_.elects()) {
       if (leading()) outbid(answer.term);  // our disk was lost; the followers remember our past
     } else if (leading() && !failover_->yields()) {
       followers_.at(from).follows_another = true;
@@ -392,7 +396,7 @@ void LeaderFollower::replayed(Index committed) {
 void LeaderFollower::acknowledge(EndpointId leader, bool by_heartbeat) {
   Followed answer;
   answer.term = term();
-  answer.leaving = switchover_.stopping();
+  answer.leaving = switchover_.stopping() || group_.own().state == MemberState::leaving;
   answer.counts = feedback_->counts(by_heartbeat);
   answer.match = std::min(writer_->persisted(), link_.verified);
   answer.sent = link_.sent;

@@ -1,5 +1,5 @@
-// A leader hands over on purpose: before a clean stop, when promote_in no longer allows it, and
-// under `failover: election` when a preferred node has caught up.
+// A leader hands over on purpose: before a clean stop, when an operator orders it, when promote_in
+// no longer allows it, and under `failover: election` when a preferred node has caught up.
 #pragma once
 
 #include "models/replication/leader_follower/failover.hpp"
@@ -14,6 +14,7 @@ class Switchover : FailoverContext {
   void begin_shutdown();
   void prepare_restart();
   void begin_if_due();
+  void begin_for(EndpointId chosen);
 
   bool stopping() const { return stopping_; }
   bool terminating() const { return terminating_; }
@@ -21,8 +22,9 @@ class Switchover : FailoverContext {
   bool draining() const { return draining_; }
 
  private:
-  const Follower* successor() const;
-  Task<> switch_over(Term term);
+  bool is_ready(const Follower& follower) const;
+  const Follower* successor(std::optional<EndpointId> chosen = {}) const;
+  Task<> switch_over(Term term, std::optional<EndpointId> chosen = {});
 
   FailoverProtocol& failover_;
   Time successor_since_ = never;

@@ -48,6 +48,15 @@ void LearnerRules::after_settle(ScenarioDraft& draft, ServiceSettings& service) 
   }
 }
 
+std::optional<std::string> LearnerRules::refuse_leader(const ServiceSettings& service,
+                                                       const ServiceView& group,
+                                                       std::uint32_t number) const {
+  if (service.model->name() != Raft::name) return std::nullopt;
+  const auto& parameters = *static_cast<const Parameters*>(service.parameters.get());
+  if (!parameters.learners(group).has(number)) return std::nullopt;
+  return "a learner cannot lead (name a node that votes)";
+}
+
 /// Nodes that restarted with another list would count other voters than the rest.
 std::optional<std::string> LearnerRules::refuse_change(const ServiceSettings& service,
                                                        std::string_view key) const {

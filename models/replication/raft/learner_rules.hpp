@@ -11,6 +11,8 @@ class LearnerRules final : public ScenarioRules {
   void after_settle(ScenarioDraft& draft, ServiceSettings& service) const override;
   std::optional<std::string> refuse_change(const ServiceSettings& service,
                                            std::string_view key) const override;
+  std::optional<std::string> refuse_leader(const ServiceSettings& service, const ServiceView& group,
+                                           std::uint32_t number) const override;
 };
 
 }  // namespace faultline::raft

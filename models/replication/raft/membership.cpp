@@ -18,6 +18,8 @@ constexpr Reason late_change{Reason::Role::change,
 constexpr EventKind changed_late =
     EventKind{"change of members repeated", "", true}.with(late_change);
 
+constexpr Duration catch_up_poll = std::chrono::milliseconds(100);
+
 }  // namespace
 
 Figures Raft::figures(const Parameters& parameters) {
@@ -67,29 +69,38 @@ void Raft::follow_schedule() {
     spawn(change_members(due->members));
   }
   while (const Transfer* transfer = transfer_.next_due(parameters_.transfers, today)) {
-    if (today < transfer->at + parameters_.election_timeout_min) hand_over_to(transfer->to);
+    if (today < transfer->at + parameters_.election_timeout_min) begin_transfer(transfer->to);
   }
   if (!parameters_.failback_after) return;
-  const auto preferred = static_cast<std::uint32_t>(parameters_.first_candidate);
+  const auto preferred =
+      roster().leader.value_or(static_cast<std::uint32_t>(parameters_.first_candidate));
   const Peer& peer = followers_[preferred];
-  const bool is_ready = !peer.installing && now() < peer.contact + 2 * parameters_.heartbeat;
+  const bool is_ready = roster().serves(preferred) && !peer.installing &&
+                        now() < peer.contact + 2 * parameters_.heartbeat;
   if (transfer_.is_failback_due(is_ready, now(), *parameters_.failback_after))
-    hand_over_to(preferred);
+    begin_transfer(preferred);
 }
 
 Task<> Raft::change_members(Members target) {
   const Term term = current_term();
   // New servers get the log before they count: else nothing could be committed until they have it
   // (section 6, the first issue).
-  membership_.begin_change(term, target);
-  const Index goal = log().last();
+  const std::uint64_t change = membership_.begin_change(term, target);
+  Index goal = 0;
   const auto has_caught_up = [&](std::uint32_t server) {
-    return server == my_number() || !target.has(server) || followers_[server].match_index >= goal;
+    return !target.has(server) || configuration().has(server) ||
+           followers_[server].match_index >= goal;
   };
-  for (std::uint32_t server = 0; server < followers_.size(); ++server) {
-    while (!has_caught_up(server)) {
-      co_await sleep(parameters_.heartbeat);
-      if (!leads(term)) co_return;
+  // A long copy leaves a server behind again, so that rounds follow until one is short
+  // (dissertation, section 4.2.1).
+  for (Time began = Time::min(); began + parameters_.election_timeout_min < now();) {
+    began = now();
+    goal = log().last();
+    for (std::uint32_t server = 0; server < followers_.size(); ++server) {
+      while (!has_caught_up(server)) {
+        co_await sleep(std::min(parameters_.heartbeat, catch_up_poll));
+        if (!leads(term) || !membership_.is_changing(change)) co_return;
+      }
     }
   }
   Entry entry;
@@ -114,10 +125,46 @@ void Raft::go_on_with_change() {
   }
 }
 
+// ---- the operator's calls ----------------------------------------------------------------------
+
+/// Returns whether these are the members for good, and otherwise begins the change if it may.
+bool Raft::reach_members(Members target) {
+  if (commit_index_ < std::max(term_start(), membership_.latest_index())) return false;
+  if (configuration() == Configuration{target, {}}) return true;
+  if (!membership_.may_change(current_term())) return false;
+  const Members added = target.without(configuration().all());
+  if (!added.empty()) followers_[added.lowest()] = {.next_index = log().last() + 1};
+  spawn(change_members(target));
+  if (!added.empty()) heartbeat(added.lowest());
+  return false;
+}
+
+bool Raft::add_member(std::uint32_t number) {
+  if (membership_.is_learner(number)) return followers_[number].match_index >= term_start();
+  Members target = configuration().members;
+  target.add(number);
+  return reach_members(target);
+}
+
+bool Raft::remove_member(std::uint32_t number) {
+  // A server that is still catching up is in no entry of the log.
+  if (!configuration().has(number) && membership_.latest_index() <= commit_index_)
+    membership_.end_change();
+  Members leaving;
+  leaving.add(number);
+  return reach_members(configuration().members.without(leaving));
+}
+
+void Raft::hand_over_to(std::uint32_t number) {
+  const Peer& heir = followers_[number];
+  if (!transfer_.heir() && heir.pipelining && now() < heir.contact + 2 * parameters_.heartbeat)
+    begin_transfer(number);
+}
+
 // ---- leadership handed over --------------------------------------------------------------------
 
 /// Takes no more requests until `number` leads, or an election timeout has passed.
-void Raft::hand_over_to(std::uint32_t number) {
+void Raft::begin_transfer(std::uint32_t number) {
   if (number == my_number() || !configuration().has(number)) return;
   transfer_.begin(number);
   spawn(give_up_hand_over(current_term()));
@@ -133,7 +180,7 @@ void Raft::begin_shutdown() {
     if (server == my_number() || !answers || !configuration().has(server)) continue;
     if (!best || followers_[server].match_index > followers_[*best].match_index) best = server;
   }
-  if (best) hand_over_to(*best);
+  if (best) begin_transfer(*best);
 }
 
 void Raft::send_timeout_now_when_ready() {

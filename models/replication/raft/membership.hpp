@@ -58,11 +58,14 @@ class Membership {
   bool has_reached_target(Term term) const {
     return changing_in_ == term && latest().members == joining_;
   }
-  void begin_change(Term term, Members target) {
+  /// Returns the number of the change.
+  std::uint64_t begin_change(Term term, Members target) {
     assert(may_change(term) && !target.empty());
     changing_in_ = term;
     joining_ = target;
+    return ++changes_;
   }
+  bool is_changing(std::uint64_t change) const { return changing_in_ && change == changes_; }
   void end_change() {
     changing_in_.reset();
     joining_ = {};
@@ -75,6 +78,7 @@ class Membership {
       configurations_;               ///< each with the index of its entry
   Members joining_;                  ///< catching up before they become members
   std::optional<Term> changing_in_;  ///< the term in which a change of members was begun
+  std::uint64_t changes_ = 0;
 };
 
 }  // namespace faultline::raft

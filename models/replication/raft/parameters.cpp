@@ -241,7 +241,14 @@ void Raft::settle(Parameters& parameters, const ServiceView& service, Settlement
                                                    std::to_string(Members::most) + " nodes, not " +
                                                    std::to_string(nodes)});
   }
-  if (!parameters.initial_members) {
+  if (!service.roster.is_fixed()) {
+    const auto members = std::ranges::count(service.roster.states, MemberState::member);
+    if (parameters.initial_members.value_or(members) < members || !parameters.reconfigure.empty()) {
+      out.problems.push_back({parameters.reconfigure.empty() ? "initial_members" : "reconfigure",
+                              R"(contradicts a change of "nodes" (remove one of them))"});
+    }
+    parameters.initial_members = members;
+  } else if (!parameters.initial_members) {
     parameters.initial_members = std::min<std::int64_t>(count, Members::most);
   } else if (*parameters.initial_members > count) {
     out.problems.push_back(
@@ -285,7 +292,8 @@ std::vector<EndpointId> Raft::replica_nodes(const Parameters& parameters,
   members = members | parameters.learners(service);
   std::vector<EndpointId> replicas;
   for (std::uint32_t number = 0; number < service.nodes.size(); ++number) {
-    if (members.has(number)) replicas.push_back(service.nodes[number]);
+    if (service.roster.is_fixed() ? members.has(number) : service.roster.is_member(number))
+      replicas.push_back(service.nodes[number]);
   }
   return replicas;
 }

@@ -145,11 +145,14 @@ Task<Response> Raft::route(Request request) {
 }
 
 ServerRole Raft::on(EndpointId, Hello) {
-  const bool takes = leading() || (parameters_.forward && configuration().has(my_number()));
-  return {.term = current_term(),
-          .leader = leader().value_or(no_endpoint),
-          .takes_reads = takes || (membership_.is_learner(my_number()) && can_read_locally()),
-          .takes_writes = takes};
+  const bool serves = roster().serves(my_number());
+  const bool takes =
+      leading() || (serves && parameters_.forward && configuration().has(my_number()));
+  return {
+      .term = current_term(),
+      .leader = leader().value_or(no_endpoint),
+      .takes_reads = takes || (serves && membership_.is_learner(my_number()) && can_read_locally()),
+      .takes_writes = takes};
 }
 
 Task<Response> Raft::lead(Request request) {

@@ -78,6 +78,7 @@ class Raft : public LedNode<Raft>,
              public Discoverable,
              public LeaseKeeper,
              public GroupMember,
+             public Operable,
              public ConditionalWrites,
              public InteractiveTransactions,
              public AppliesLog,
@@ -86,7 +87,7 @@ class Raft : public LedNode<Raft>,
              private replication::Participant::Replica,
              private replication::ApplyQueue::Replica {
  public:
-  using Implements = Interfaces<ConditionalWrites, InteractiveTransactions>;
+  using Implements = Interfaces<ConditionalWrites, InteractiveTransactions, Operable>;
   using Parameters = raft::Parameters;
   using Durable = raft::Durable;
   static constexpr std::string_view name = "raft";
@@ -132,6 +133,15 @@ class Raft : public LedNode<Raft>,
     return leading() ? std::optional(leadership_.reign().elected_at) : std::nullopt;
   }
   std::vector<Value> pending_writes() const override { return durable_.unapplied_writes(); }
+
+  // The operator's calls are in membership.cpp.
+  std::optional<Term> leading_term() const override {
+    return leading() ? std::optional(current_term()) : std::nullopt;
+  }
+  bool add_member(std::uint32_t number) override;
+  bool remove_member(std::uint32_t number) override;
+  void hand_over_to(std::uint32_t number) override;
+  JoinProgress join_progress() const override { return copy_.progress(apply_queue_.has_backlog()); }
 
   using LedNode::on;
   Task<Vote> on(EndpointId from, RequestVote request);
@@ -265,9 +275,12 @@ class Raft : public LedNode<Raft>,
   Task<> change_members(Members target);
   void go_on_with_change();
   bool sends_log_to(std::uint32_t number) const {
-    return number != my_number() && membership_.audience(commit_index_).has(number);
+    return number != my_number() && membership_.audience(commit_index_).has(number) &&
+           roster()[number] != MemberState::absent;
   }
-  void hand_over_to(std::uint32_t number);
+  bool reach_members(Members target);
+  const Roster& roster() const { return context_.service().roster; }
+  void begin_transfer(std::uint32_t number);
   Task<> give_up_hand_over(Term term);
   void send_timeout_now_when_ready();
 

@@ -75,6 +75,7 @@ Caller::Caller(Endpoint& client, RandomStream& backoff, const Upstream& upstream
   if (replicas_ && are_routers) replicas_ = upstream.model->key_map(upstream.parameters) != nullptr;
   if (!replicas_ || upstream.initial_size || are_routers)
     registered_ = RegisteredNodes(upstream.deployment);
+  if (upstream.members != nullptr) registered_ = RegisteredNodes(upstream.members);
   if (settings.bulkhead) {
     bulkhead_ = std::make_unique<Resource>(client, resources::bulkhead, *settings.bulkhead, peer_);
   }

@@ -10,7 +10,7 @@ namespace faultline {
   if (!all_) all_ = order;
   std::vector<EndpointId> registered;
   for (const NodeOrder::Place& place : all_->places()) {
-    if (deployment_->is_registered(place.number)) registered.push_back(place.node);
+    if (deployment_->is_registered(place.node)) registered.push_back(place.node);
   }
   std::ranges::sort(registered);
   order = all_->only([&](EndpointId node) {

@@ -19,12 +19,14 @@ CountedFaults claimed_faults(const Scenario& scenario, bool draws_clients) {
         !is_set_to(service, "durability", "fsync"))
       counted.unclaimed["power_loss"] =
           service.name + " does not sync before it acknowledges (durability)";
+    if (is_set_to(service, "failover", "none"))
+      counted.unclaimed["operation"] = "a promotion by hand loses what the replica lacks";
     if (!has_leader(*service.model))
       counted.unclaimed["retry"] = "a store without a leader need not recognise a repeated write";
   }
   if (scenario.services.size() > 1)
     counted.unclaimed["duplicate"] = "calls between services need not be idempotent";
-  for (const char* kind : {"power_loss", "restart", "delay", "duplicate", "retry"}) {
+  for (const char* kind : {"power_loss", "restart", "delay", "duplicate", "retry", "operation"}) {
     if (!counted.unclaimed.contains(kind)) set_hazard(counted.hazards, kind);
   }
   if (draws_clients) return counted;

@@ -28,10 +28,13 @@ struct Hazards {
   bool restart = false;  ///< crashes of a few milliseconds
   bool delay = false;
   bool duplicate = false;
-  bool retry = false;  ///< clients resend requests whose outcome is unknown
+  bool retry = false;      ///< clients resend requests whose outcome is unknown
+  bool operation = false;  ///< an operator adds and removes nodes, and moves leaders
 
   /// Whether it has kinds that random_faults() does not draw (swarm.hpp).
-  bool needs_swarm() const { return power_loss || restart || delay || duplicate || retry; }
+  bool needs_swarm() const {
+    return power_loss || restart || delay || duplicate || retry || operation;
+  }
 };
 
 /// The faults that hunts know, by the names of the command line.

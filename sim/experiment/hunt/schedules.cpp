@@ -20,17 +20,13 @@ struct NamedHazard {
   const char* name;
   bool Hazards::*member;
 };
-constexpr std::array hazards_by_name = {NamedHazard{"crash", &Hazards::crash},
-                                        NamedHazard{"partition", &Hazards::partition},
-                                        NamedHazard{"pause", &Hazards::pause},
-                                        NamedHazard{"loss", &Hazards::loss},
-                                        NamedHazard{"clock", &Hazards::clock},
-                                        NamedHazard{"lost_disk", &Hazards::lost_disk},
-                                        NamedHazard{"power_loss", &Hazards::power_loss},
-                                        NamedHazard{"restart", &Hazards::restart},
-                                        NamedHazard{"delay", &Hazards::delay},
-                                        NamedHazard{"duplicate", &Hazards::duplicate},
-                                        NamedHazard{"retry", &Hazards::retry}};
+constexpr std::array hazards_by_name = {
+    NamedHazard{"crash", &Hazards::crash},           NamedHazard{"partition", &Hazards::partition},
+    NamedHazard{"pause", &Hazards::pause},           NamedHazard{"loss", &Hazards::loss},
+    NamedHazard{"clock", &Hazards::clock},           NamedHazard{"lost_disk", &Hazards::lost_disk},
+    NamedHazard{"power_loss", &Hazards::power_loss}, NamedHazard{"restart", &Hazards::restart},
+    NamedHazard{"delay", &Hazards::delay},           NamedHazard{"duplicate", &Hazards::duplicate},
+    NamedHazard{"retry", &Hazards::retry},           NamedHazard{"operation", &Hazards::operation}};
 
 /// Draws faults for one scenario.
 class Schedule {
@@ -151,7 +147,8 @@ class Smaller {
   explicit Smaller(const Json& scenario) : scenario_(scenario) {}
 
   std::vector<Json> all() {
-    without_faults();
+    without_some("faults");
+    without_some("changes");
     half("/duration");
     without_one("/workloads", 1);
     each_workload();
@@ -191,13 +188,13 @@ class Smaller {
     }
   }
   /// All faults, halves of them, and each of them gone.
-  void without_faults() {
-    if (!scenario_.contains("faults")) return;
-    const std::size_t count = scenario_["faults"].size();
+  void without_some(const char* list) {
+    if (!scenario_.contains(list)) return;
+    const std::size_t count = scenario_[list].size();
     for (std::size_t chunk = count; chunk > 0; chunk /= 2) {
       for (std::size_t first = 0; first + chunk <= count; first += chunk) {
         Json smaller = scenario_;
-        auto& faults = smaller["faults"];
+        auto& faults = smaller[list];
         const auto begin = faults.begin() + static_cast<std::ptrdiff_t>(first);
         faults.erase(begin, begin + static_cast<std::ptrdiff_t>(chunk));
         found_.push_back(std::move(smaller));

@@ -46,8 +46,10 @@ class Hunt {
     counted_ = counted_faults(options, *scenario_);
     base_.emplace("faults", Json::array());
     bool applies = false;
-    for (std::uint64_t seed = 1; seed <= 20 && !applies; ++seed)
-      applies = with_seed(seed, counted_.hazards)["faults"] != base_["faults"];
+    for (std::uint64_t seed = 1; seed <= 20 && !applies; ++seed) {
+      const Json drawn = with_seed(seed, counted_.hazards);
+      applies = drawn["faults"] != base_["faults"] || !member_at(drawn, {"changes"}).empty();
+    }
     if (!applies) {
       refuse(options.scenario,
              "none of the faults applies to this scenario (choose others with --faults)");
@@ -205,7 +207,8 @@ class Hunt {
     Json json = base_;
     json["seed"] = seed;
     if (hazards.needs_swarm()) {
-      json = swarm_scenario(json, *scenario_, hazards, options_.drawn, seed);
+      json = swarm_scenario(json, *scenario_, hazards, options_.drawn, seed,
+                            [this](const Json& each) { return runner_.read(each).has_value(); });
     } else {
       for (Json& fault : random_faults(*scenario_, hazards, seed))
         json["faults"].push_back(std::move(fault));

@@ -9,6 +9,8 @@
 #include "sim/core/to_size.hpp"
 #include "sim/experiment/resilience/drill.hpp"
 #include "sim/model/scripted_model.hpp"
+#include "sim/scenario/changes/store_orders.hpp"
+#include "sim/scenario/cluster/cluster.hpp"
 #include "sim/scenario/fault/roles.hpp"
 #include "sim/scenario/fault/stamping_clients.hpp"
 #include "sim/scenario/workload/workload.hpp"
@@ -18,8 +20,9 @@ namespace {
 
 class Swarm {
  public:
-  Swarm(const Scenario& scenario, const std::vector<std::string>& drawn, std::uint64_t seed)
-      : scenario_(scenario), drawn_(drawn), random_(seed, "swarm") {}
+  Swarm(const Scenario& scenario, const std::vector<std::string>& drawn, std::uint64_t seed,
+        const IsValid& is_valid)
+      : scenario_(scenario), drawn_(drawn), is_valid_(is_valid), random_(seed, "swarm") {}
 
   Json draw(Json json, const Hazards& hazards) {
     // A plug-in's timers may be constants, so only some seeds keep to the declared ones.
@@ -36,6 +39,8 @@ class Swarm {
     }
     std::vector<std::string> kinds = hazard_names(hazards);
     std::erase(kinds, "retry");
+    if (std::erase(kinds, "operation") > 0 && kinds.empty())
+      add_operations(json, begin, begin + 0.85 * span, 1);
     if (kinds.empty()) return json;
     random_.shuffle(kinds);
     kinds.resize(std::min(kinds.size(), pick<std::size_t>({2, 3, 4, kinds.size()})));
@@ -54,6 +59,7 @@ class Swarm {
     if (hazards.partition && random_.chance(0.4))
       kinds.insert(kinds.end(), kinds.size(), "partition");
     add_faults(json["faults"], kinds, first, begin + 0.85 * span);
+    if (hazards.operation) add_operations(json, first, begin + 0.85 * span, 0.4);
     return json;
   }
 
@@ -127,6 +133,26 @@ class Swarm {
     }
   }
 
+  /// With that chance, changes the size and the leader of a store that has no changes of its own.
+  void add_operations(Json& json, double from, double to, double chance) {
+    const ServiceSettings& store = written_service(
+        scenario_.services, scenario_.services[to_size(random_.below(scenario_.services.size()))]);
+    if (!random_.chance(chance) || !is_operable(store) || json.contains("changes")) return;
+    const std::string pointer = pointer_to("/services", store.name);
+    const bool of_hosts = store.is_cluster() && store.shards_share_process;
+    const std::size_t size = of_hosts ? store.cluster_hosts.size() : store.nodes_each();
+    // A copy then takes about as long as a fault, so that the two overlap.
+    json["services"][store.name].emplace("data_size", "5MB");
+    for (double at = from + pace_ * spread(0.05, 2); at < to; at += pace_ * spread(0.2, 12)) {
+      Json set = {{pointer + (of_hosts ? "/hosts" : "/nodes"), size + random_.below(3)}};
+      const std::string leader = fmt::format("{}/{}", store.name, random_.below(size));
+      if (random_.chance(0.4)) set = {{pointer + "/leader", leader}};
+      const Json before = json.value("changes", Json::array());
+      json["changes"].push_back({{"at", milliseconds_text(at)}, {"set", set}});
+      if (!is_valid_(json)) json["changes"] = before;
+    }
+  }
+
   /// Null if the chosen node has nobody to be cut off from.
   Json fault_of(const std::string& kind, double aim) {
     const ServiceSettings& service =
@@ -190,6 +216,7 @@ class Swarm {
 
   const Scenario& scenario_;
   const Names& drawn_;
+  const IsValid& is_valid_;
   RandomStream random_;
   bool loops_ = false;  ///< whether nodes restart again and again during other faults
   bool cuts_ = false;   ///< whether a slow link may then fail altogether
@@ -209,8 +236,9 @@ bool asks_registers(const Scenario& scenario, std::size_t workload) {
 }
 
 Json swarm_scenario(Json written, const Scenario& scenario, const Hazards& hazards,
-                    const std::vector<std::string>& drawn, std::uint64_t seed) {
-  return Swarm(scenario, drawn, seed).draw(std::move(written), hazards);
+                    const std::vector<std::string>& drawn, std::uint64_t seed,
+                    const IsValid& is_valid) {
+  return Swarm(scenario, drawn, seed, is_valid).draw(std::move(written), hazards);
 }
 
 }  // namespace faultline

@@ -238,8 +238,9 @@ BillingMeter::BillingMeter(const Scenario& scenario, Simulation& simulation,
   for (const TimeWindow& each : load_transients(scenario)) {
     if (each.from > Time{scenario.warmup}) simulation.queue().at(each.from, on_edge, this);
   }
-  if (std::ranges::any_of(scenario.services,
-                          [](const auto& each) { return each.copies > 1 || each.initial_size; }))
+  if (std::ranges::any_of(scenario.services, [](const auto& each) {
+        return each.copies > 1 || each.initial_size || each.members;
+      }))
     simulation.queue().at(Time{}, watch_reshardings, this);
 }
 
@@ -248,6 +249,8 @@ void BillingMeter::watch_reshardings(void* meter, std::uint64_t known) {
   std::uint64_t ended = 0;
   for (const auto& service : self.services_) {
     for (const Resharding& each : service->view().layout->reshardings)
+      ended += each.ended != never ? 1 : 0;
+    for (const StoreOperation& each : service->view().layout->operations)
       ended += each.ended != never ? 1 : 0;
   }
   if (ended > known) self.read();

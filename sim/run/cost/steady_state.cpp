@@ -49,6 +49,8 @@ TimeWindow steady_state(const Run& run, std::span<const TimeWindow> stretches, T
   for (const auto& service : run.services()) {
     for (const Resharding& each : service->view().layout->reshardings)
       changes.push_back({each.at, each.ended});
+    for (const StoreOperation& each : service->view().layout->operations)
+      changes.push_back({each.at, std::min(each.ended, each.superseded)});
   }
   std::vector<TimeWindow> faults;
   for (const FaultSpan& span : run.spans()) {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <ranges>
 
 namespace faultline {
 
@@ -72,9 +73,13 @@ void ReplicaLedger::Watch::add(const Watch& other) {
 void ReplicaLedger::set(Time at, std::uint32_t entry, Copy& changed_copy, Value value) {
   changed_copy.value = value;
   const std::span<const Copy> copies = copies_of(entry);
-  const bool diverged = std::any_of(copies.begin(), copies.end(), [&](const Copy& copy) {
-    return copy.value != copies.front().value;
-  });
+  bool diverged = std::any_of(copies.begin(), copies.end(),
+                              [&](const Copy& copy) { return copy.value != copies.front().value; });
+  if (!excluded_.empty()) {
+    auto members = copies | std::views::filter([&](const Copy& copy) { return counts(copy); });
+    diverged =
+        std::ranges::adjacent_find(members, std::not_equal_to(), &Copy::value) != members.end();
+  }
   Entry& changed = entries_[entry];
   if (diverged != changed.diverged) {
     changed.diverged = diverged;
@@ -103,6 +108,12 @@ void ReplicaLedger::emptied(Time at, EndpointId node) {
       if (copy.node == node) set(at, entry, copy, nil);
     }
   }
+}
+
+void ReplicaLedger::exclude(Time at, std::vector<EndpointId> nodes) {
+  excluded_ = std::move(nodes);
+  for (std::uint32_t entry = 0; entry < entries_.size(); ++entry)
+    set(at, entry, copies_of(entry).front(), copies_of(entry).front().value);
 }
 
 /// Silently: a key that it still has does not diverge and converge by that.
@@ -148,6 +159,7 @@ std::vector<ReplicaLedger::Replicas> ReplicaLedger::replicas() const {
     replicas.nodes.reserve(replicas_each_);
     replicas.values.reserve(replicas_each_);
     for (const Copy& copy : std::span(copies_).subspan(entry * replicas_each_, replicas_each_)) {
+      if (!counts(copy)) continue;
       replicas.nodes.push_back(copy.node);
       replicas.values.push_back(copy.value);
     }

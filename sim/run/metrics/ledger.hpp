@@ -5,6 +5,7 @@
 // what it held; one that lost its disk holds nothing.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <functional>
 #include <span>
@@ -38,6 +39,8 @@ class ReplicaLedger {
   void hold(std::span<const Report> reports);
   static constexpr std::size_t most_reports = 32;
   void emptied(Time at, EndpointId node);
+  /// From now on these nodes are no members, so what they hold makes no key diverge.
+  void exclude(Time at, std::vector<EndpointId> nodes);
   /// A node starts once more, and says by holds() what it has. Of what it had before nothing else
   /// is left once it has restarted().
   void restarts(EndpointId node);
@@ -45,7 +48,9 @@ class ReplicaLedger {
 
   std::size_t diverged() const { return diverged_; }
   std::size_t keys() const { return entries_.size(); }
-  std::size_t replicas_per_key() const { return replicas_each_; }
+  std::size_t replicas_per_key() const {
+    return replicas_each_ - std::min(replicas_each_, excluded_.size());
+  }
 
   /// For how long keys were diverged: of those that have become equal since the last call.
   struct Divergence {
@@ -100,7 +105,10 @@ class ReplicaLedger {
   void set(Time at, std::uint32_t entry, EndpointId node, Value value);
   void set(Time at, std::uint32_t entry, Copy& changed_copy, Value value);
 
+  bool counts(const Copy& copy) const { return std::ranges::count(excluded_, copy.node) == 0; }
+
   std::function<std::vector<EndpointId>(Key)> replica_nodes_;
+  std::vector<EndpointId> excluded_;
   FlatMap<Key, std::uint32_t> places_;
   std::vector<Entry> entries_;
   std::size_t replicas_each_ = 0;  ///< of a key

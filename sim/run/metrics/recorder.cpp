@@ -236,6 +236,11 @@ void Recorder::emptied(EndpointId node) {
   settled_ledger(node).emptied(simulation_.queue().now(), node);
 }
 
+void Recorder::members_changed(EndpointId node) {
+  const Place place = places_[index_of(node)];
+  replicas_[place.service].follow_members(*services_[place.service], place.copy);
+}
+
 void Recorder::restarts(EndpointId node) {
   if (const auto& ledger = write_ledgers_[service_of(node)])
     ledger->forgets(simulation_.queue().now(), node);

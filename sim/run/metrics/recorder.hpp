@@ -58,6 +58,7 @@ class Recorder : public Observer {
   void holds(EndpointId node, Key key, Value value) override;
   void received(EndpointId node, Key key, Value value) override;
   void emptied(EndpointId node) override;
+  void members_changed(EndpointId node) override;
   void restarts(EndpointId node) override;
   void restarted(EndpointId node) override;
   void moved(Key key, EndpointId node, CameAlong what) override;

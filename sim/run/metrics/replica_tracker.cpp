@@ -7,8 +7,20 @@ namespace faultline {
 ReplicaTracker::ReplicaTracker(const Service& service)
     : reports_(service.copies()), cleared_(service.copies()) {
   for (std::uint32_t copy = 0; copy < service.copies(); ++copy) {
-    ledgers_.emplace_back([&service, copy](Key key) { return service.replica_nodes(key, copy); });
+    // Any node of a group whose members change may come to hold a key.
+    ledgers_.emplace_back([&service, copy](Key key) {
+      return service.settings().members ? service.view(copy).nodes
+                                        : service.replica_nodes(key, copy);
+    });
+    if (service.settings().members) follow_members(service, copy);
   }
+}
+
+void ReplicaTracker::follow_members(const Service& service, std::uint32_t copy) {
+  const std::vector<EndpointId> replicas = service.replica_nodes(0, copy);
+  std::vector<EndpointId> others = service.view(copy).nodes;
+  std::erase_if(others, [&](EndpointId each) { return std::ranges::count(replicas, each) > 0; });
+  flush(copy).exclude(service.world().queue.now(), std::move(others));
 }
 
 ReplicaLedger& ReplicaTracker::flush(std::uint32_t copy) {

@@ -23,6 +23,8 @@ class ReplicaTracker {
   /// The ledger of a copy, brought up to date.
   ReplicaLedger& flush(std::uint32_t copy);
   void flush_all();
+  /// The members of that replica group have changed.
+  void follow_members(const Service& service, std::uint32_t copy);
   /// By copy, as of the last flush.
   const std::vector<ReplicaLedger>& ledgers() const { return ledgers_; }
   std::size_t diverged_keys() const;

@@ -53,7 +53,7 @@ void note_extended_drain(const Service& service, Json& notes) {
 
 /// The most nodes, or hosts of a cluster, that a change or an autoscaler ordered; else 0.
 std::size_t peak_nodes(const Service& service, const ServiceSettings& settings) {
-  if (!settings.is_cluster()) return service.deployment().peak_nodes();
+  if (!settings.is_cluster() || settings.members) return service.deployment().peak_nodes();
   std::uint32_t shards = 0;
   for (const Resharding& each : service.view().layout->reshardings)
     shards = std::max(shards, each.after);
@@ -92,6 +92,7 @@ class ServiceAnalyst {
     if (settings.is_cluster())
       json["hosts"] = hosts_in_use(settings, settings.initial_size.value_or(settings.copies));
     if (settings.initial_size) json["initial_size"] = *settings.initial_size;
+    if (settings.members) json["members"] = *settings.members;
     if (const std::size_t peak = peak_nodes(service, settings); peak > 0) json["peak_nodes"] = peak;
     if (!settings.part_of.empty()) json["part_of"] = settings.part_of;
     if (settings.embedded) json["embedded"] = true;
@@ -290,7 +291,8 @@ class ServiceAnalyst {
                     {"requests", std::accumulate(tally.requests.begin(), tally.requests.end(),
                                                  std::uint64_t{0})},
                     {"imbalance", or_null(imbalance(tally.requests, members(index, phase)))}};
-    if (scenario_.services[index].spare > 0) figures["imbalance"] = nullptr;  // nodes come and go
+    if (scenario_.services[index].spare > 0 || scenario_.services[index].members)
+      figures["imbalance"] = nullptr;  // nodes come and go
     figures.update(load_.metrics(index, phase));
     if (has_replicas(index)) {
       figures.update(figures_of_replicas(index, tally));

@@ -37,6 +37,22 @@ Json progress_of(const Resharding& move) {
   return found;
 }
 
+/// Returns what a change of the size had to copy, and how far it had got by `end`.
+Json copies_of(const StoreOperation& change, Time end) {
+  const auto copies = static_cast<double>(change.planned_copies);
+  const double bytes = copies * static_cast<double>(change.bytes_each);
+  Json found = {{"unit", change.kind == StoreOperation::Kind::hosts ? "host" : "replica"},
+                {"moved", copies / static_cast<double>(change.replicas)},
+                {"copies", change.planned_copies},
+                {"bytes", bytes}};
+  if (change.ended == never && change.copied_bytes > 0 && change.copied_bytes < bytes) {
+    found["progress"] = change.copied_bytes / bytes;
+    found["would_end"] =
+        seconds(change.at) + seconds(end - change.at) * bytes / change.copied_bytes;
+  }
+  return found;
+}
+
 class ShardAnalyst : public ShardedService {
  public:
   using ShardedService::ShardedService;
@@ -67,6 +83,30 @@ class ShardAnalyst : public ShardedService {
         list.back()["small_rack"] = topology.zones[topology.hosts[index_of(host)].zone].name;
         list.back()["small_rack_share"] = each.fullest_share;
       }
+    }
+    return list;
+  }
+
+  /// Appends the changes of the size, or else those of the leader.
+  Json with_operations(Json list, bool of_leader) const {
+    for (const StoreOperation& each : layout_.operations) {
+      if ((each.kind == StoreOperation::Kind::leader) != of_leader) continue;
+      const Time end = std::min({each.ended, each.superseded, whole_.to});
+      // Clients find a new leader only after it has taken over.
+      const Time seen_until = end + (of_leader ? std::chrono::seconds(2) : Duration::zero());
+      Json found = {{"from", seconds(each.at)},
+                    {"to", instant(each.ended)},
+                    {"before", state_in(quiet_time(each.at - Duration{1}), each.before)},
+                    {"during", requests_in({each.at, seen_until})},
+                    {"after", state_in(quiet_time(each.ended), each.after)}};
+      if (each.superseded != never) found["superseded"] = seconds(each.superseded);
+      found.update(of_leader ? Json{{"unit", "leader"},
+                                    {"place", each.place},
+                                    {"switchovers", each.switchovers},
+                                    {"promoted", each.promoted},
+                                    {"needed_majority", each.needed_majority}}
+                             : copies_of(each, end));
+      list.push_back(std::move(found));
     }
     return list;
   }
@@ -177,6 +217,7 @@ class ShardAnalyst : public ShardedService {
     };
     for (const FaultSpan& each : run_.spans()) cut({each.from, each.to});
     for (const Resharding& each : layout_.reshardings) cut({each.at, each.ended});
+    for (const StoreOperation& each : layout_.operations) cut({each.at, each.ended});
     return time;
   }
 
@@ -200,7 +241,7 @@ class ShardAnalyst : public ShardedService {
   }
 
   /// With the load at which its busiest resource would be full, by the utilisation law.
-  Json state_in(TimeWindow time, std::uint32_t size) const {
+  Json state_in(TimeWindow time, std::size_t size) const {
     Json state = requests_in(time);
     state.update({{"size", size}, {"capacity", nullptr}, {"saturated", false}});
     if (time.to <= time.from || time.to - time.from < 4 * run_.interval()) return state;
@@ -234,7 +275,8 @@ Json sharding_json(const Run& run, const Diagnosis& diagnosis) {
     const auto add = [&](const char* key, const Json& found) {
       if (!found.is_null()) all[run.services()[i]->name()][key] = found;
     };
-    add("reshardings", analyst.reshardings());
+    add("reshardings", analyst.with_operations(analyst.reshardings(), false));
+    add("leader_moves", analyst.with_operations(nullptr, true));
     if (!analyst.has_shards()) continue;
     add("hot_shard", analyst.hot_shard(diagnosis));
     add("fan_out", analyst.fan_out());

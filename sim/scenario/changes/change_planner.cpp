@@ -13,6 +13,7 @@
 
 #include "sim/core/lists.hpp"
 #include "sim/scenario/changes/rollouts.hpp"
+#include "sim/scenario/changes/store_orders.hpp"
 #include "sim/scenario/cluster/cluster.hpp"
 #include "sim/scenario/cluster/read_cluster.hpp"
 #include "sim/scenario/reader/named_targets.hpp"
@@ -177,9 +178,11 @@ class ChangePlanner {
     for (const ChangeDraft::Assignment& each : draft_->set) {
       const auto steps = *steps_of(each.pointer);
       if (!names_exist(steps, each.value.pointer)) return;
-      if (is_size(steps)) {
+      if (is_operation(steps)) {
         const std::uint32_t position = *reading_.service(steps[1], each.value.pointer);
-        if (steps[2] == "nodes") {
+        if (is_order(scenario_.services[position], steps[2])) {
+          order(position, steps[2], each);
+        } else if (steps[2] == "nodes") {
           resize(position, each);
         } else {
           reshard(position, each);
@@ -226,7 +229,7 @@ class ChangePlanner {
       for (const ChangeDraft::Assignment& each : draft->set) {
         const auto steps = *steps_of(each.pointer);
         const bool of_service = steps[0] == "services";
-        if (of_service && (is_size(steps) || std::ranges::count(rolled_back, steps[1]) > 0))
+        if (of_service && (is_operation(steps) || std::ranges::count(rolled_back, steps[1]) > 0))
           continue;
         apply_assignment(document, *draft, each);
       }
@@ -364,11 +367,32 @@ class ChangePlanner {
     }
   }
 
-  /// Whether the pointer sets a number of nodes or of shards.
-  bool is_size(const std::vector<std::string>& steps) const {
+  /// Whether the key is one for the operator of a store. A ring changes its size by itself.
+  static bool is_order(const ServiceSettings& service, const std::string& key) {
+    if (key == "nodes") return is_operable(service);
+    return (key == "leader" || (key == "hosts" && service.is_cluster())) &&
+           service.model->parameters().find(key) == nullptr;
+  }
+
+  /// Whether the pointer sets a number of nodes, hosts or shards, or the place of a leader.
+  bool is_operation(const std::vector<std::string>& steps) const {
     if (steps[0] != "services" || steps.size() != 3) return false;
     const auto service = std::ranges::find(scenario_.services, steps[1], &ServiceSettings::name);
-    return steps[2] == "nodes" || (steps[2] == "shards" && can_be_sharded(*service->model));
+    return steps[2] == "nodes" || is_order(*service, steps[2]) ||
+           (steps[2] == "shards" && can_be_sharded(*service->model));
+  }
+
+  void order(std::uint32_t position, const std::string& key, const ChangeDraft::Assignment& set) {
+    const ServiceSettings& store = scenario_.services[position];
+    auto order = orders_.try_emplace(position, reading_, store).first->second.read(key, set.value);
+    if (!order) return;
+    if (key == "nodes" && order->size < store.members_each()) {
+      const std::string why = problem_at_size(store, set, store.nodes_each());
+      if (!why.empty()) return reading_.problem(set.value.pointer, why);
+    }
+    order->start_up = draft_->pace.start_up.value_or(store.lifecycle.start_up.value_or(Duration{}));
+    step(position).orders.push_back(std::move(*order));
+    say(store.name, fmt::format("{}={}", key, as_typed(*set.value.value)));
   }
 
   void reshard(std::uint32_t position, const ChangeDraft::Assignment& set) {
@@ -382,23 +406,23 @@ class ChangePlanner {
           fmt::format(R"({} is not sharded (give it "shards": {} from the start))", service.name,
                       service.copies));
     }
-    if (const std::string why = problem_at_size(service, set); !why.empty()) {
-      return reading_.problem(set.value.pointer, why);
+    if (*size < service.initial_size.value_or(0)) {
+      const std::string why = problem_at_size(
+          service, set, service.is_cluster() ? service.copies : service.hosts.size());
+      if (!why.empty()) return reading_.problem(set.value.pointer, why);
     }
     step(position).reshard_to = static_cast<std::uint32_t>(*size);
     say(service.name, fmt::format("{}={}", key, *size));
   }
 
   /// What is wrong with the service as it runs, had it this size from the start; empty if nothing.
-  std::string problem_at_size(const ServiceSettings& service,
-                              const ChangeDraft::Assignment& set) const {
-    if (*set.value.value >= service.initial_size.value_or(0)) return "";
+  std::string problem_at_size(const ServiceSettings& service, const ChangeDraft::Assignment& set,
+                              std::size_t largest) const {
     Json root = state_->as_run;
     root[Json::json_pointer(set.pointer)] = *set.value.value;
     // A change to the largest size keeps its hosts. Explicit ranges fit the first size only.
     root.erase("changes");
-    root["changes"][0]["set"][set.pointer] =
-        service.is_cluster() ? service.copies : service.hosts.size();
+    root["changes"][0]["set"][set.pointer] = largest;
     root["services"][service.name].erase("key_ranges");
     Scenario smaller;
     const auto problems =
@@ -521,7 +545,7 @@ class ChangePlanner {
       bool resizes = false;
       for (const Change::Step& each : change.steps) {
         cold = std::max(cold, scenario_.services[each.service].lifecycle.cold_for);
-        resizes = resizes || each.nodes || each.reshard_to;
+        resizes = resizes || each.nodes || each.reshard_to || !each.orders.empty();
         const auto again = std::ranges::find(change_.steps, each.service, &Change::Step::service);
         if (&entry != &entries_.back() && each.rollout && again != change_.steps.end() &&
             again->rollout) {
@@ -546,7 +570,8 @@ class ChangePlanner {
   Reading& reading_;
   Scenario& scenario_;
   std::shared_ptr<Scenario> state_ = std::make_shared<Scenario>();
-  std::vector<Rollouts> rollouts_;  ///< by service
+  std::vector<Rollouts> rollouts_;               ///< by service
+  std::map<std::uint32_t, StoreOrders> orders_;  ///< by service
   std::vector<Entry> entries_;
   /// The changes so far, each with the services in which it was rolled back.
   std::vector<std::pair<const ChangeDraft*, std::vector<std::string>>> applied_;

@@ -187,9 +187,9 @@ std::optional<Rollouts::Resize> Rollouts::resize(const Located& at) {
   if (!is_elastic(service_) && !is_resizable_cache(service_) &&
       (!service_.initial_size || service_.is_cluster())) {
     reading_.problem(at.pointer,
-                     fmt::format("the nodes of {} hold data or roles that would have to move (use "
-                                 "faultline compare for another size)",
-                                 service_.name));
+                     fmt::format("the nodes of {} hold data or roles, and the model {} cannot move "
+                                 "them (use faultline compare for another size)",
+                                 service_.name, service_.model->name()));
   } else if (is_autoscaled(services, static_cast<std::size_t>(&service_ - services.data()))) {
     reading_.problem(at.pointer,
                      fmt::format("an autoscaler decides the size of {} (change its limits instead)",

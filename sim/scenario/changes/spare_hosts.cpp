@@ -6,6 +6,7 @@
 #include "sim/model/key_layout.hpp"
 #include "sim/model/stateless.hpp"
 #include "sim/scenario/changes/change_tables.hpp"
+#include "sim/scenario/changes/store_orders.hpp"
 #include "sim/scenario/presets/presets.hpp"
 
 namespace faultline {
@@ -97,6 +98,11 @@ std::size_t spare_hosts(const Reading& reading, ServiceSettings& service, std::s
   if (is_ring) service.initial_size = static_cast<std::uint32_t>(nodes);
   if (is_ring || is_resizable_cache(service)) {
     return service.spare = std::min(std::max(later, nodes) - nodes, available);
+  }
+  if (is_operable(service) && service.copies == 1) {
+    const auto spare = spare_for_orders(reading, service.name, "nodes", nodes);
+    if (spare) service.members = nodes;
+    return service.spare = std::min(spare.value_or(0), available);
   }
   if (!is_elastic(service)) return 0;
   const Json& changes = member_at(reading.document.root(), {"changes"});

@@ -53,8 +53,10 @@ std::string why_not_by_itself(const ServiceSettings& part) {
 
 std::map<HostId, std::uint32_t> first_shards(const ServiceSettings& cluster) {
   std::map<HostId, std::uint32_t> first;
-  for (std::size_t node = 0; node < cluster.hosts.size(); ++node)
+  for (std::size_t node = 0; node < cluster.hosts.size(); ++node) {
+    if (node % cluster.nodes_each() >= cluster.members_each()) continue;
     first.emplace(cluster.hosts[node], static_cast<std::uint32_t>(node / cluster.nodes_each()));
+  }
   return first;
 }
 

@@ -38,7 +38,7 @@ bool leads_by_position(const Model& model) {
 std::optional<std::size_t> first_leader(const Topology& topology, const ServiceSettings& store) {
   const ParameterValue preferred = value_if_any(store, leader_key);
   const auto* const places = std::get_if<std::string>(&preferred);
-  for (std::size_t node = 0; places != nullptr && node < store.nodes_each(); ++node) {
+  for (std::size_t node = 0; places != nullptr && node < store.members_each(); ++node) {
     for (const std::string_view place : split_at(*places, ',')) {
       if (is_in_place(topology, store.hosts[node], trimmed(place)) ||
           trimmed(place) == fmt::format("{}/{}", store.name, node))
@@ -62,8 +62,9 @@ void place_leaders(Reading& reading, ObjectReader& object, ServiceSettings& stor
   const auto leader = first_leader(topology, store);
   if (!leader) return reading.problem(at->pointer, "contradicts first_candidate: -1 (remove one)");
   const std::size_t nodes = store.nodes_each();
-  for (std::size_t first = 0; first < store.hosts.size() && *leader < nodes; first += nodes) {
-    const auto group = std::span(store.hosts).subspan(first, nodes);
+  for (std::size_t first = 0; first < store.hosts.size() && *leader < store.members_each();
+       first += nodes) {
+    const auto group = std::span(store.hosts).subspan(first, store.members_each());
     const auto is_there = [&](HostId host) { return is_in_place(topology, host, *place); };
     if (is_there(group[*leader])) continue;
     const auto found = std::ranges::find_if(group, is_there);

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "sim/scenario/changes/spare_hosts.hpp"
+#include "sim/scenario/changes/store_orders.hpp"
 #include "sim/scenario/cluster/cluster.hpp"
 #include "sim/scenario/cluster/replica_placement.hpp"
 #include "sim/scenario/fault/roles.hpp"
@@ -129,10 +130,47 @@ std::size_t ClusterReader::listed_hosts(std::size_t available) const {
   return 0;
 }
 
+/// Replicas that share a process can move to any host. Otherwise each further replica of the shards
+/// brings as many hosts as one of the first replicas has.
+std::size_t ClusterReader::spare_hosts(std::size_t first, std::size_t available) const {
+  if (!is_operable(store_) || home_replicas_ > 0 || migrates()) return 0;
+  const auto replicas = spare_for_orders(reading_, store_.name, "nodes", replicas_);
+  if (store_.shards_share_process) {
+    spare_hosts_ = spare_for_orders(reading_, store_.name, "hosts", first);
+    if (!spare_hosts_ && replicas && first <= max_roster_size) spare_hosts_ = 0;
+  } else if (replicas) {
+    spare_hosts_ = *replicas * divide_up(first, replicas_);
+  }
+  if (spare_hosts_) spare_hosts_ = std::min(*spare_hosts_, available);
+  return spare_hosts_.value_or(0);
+}
+
+/// Gives each replica group the nodes that are absent at first, behind its members.
+void ClusterReader::add_spare_nodes(std::span<const HostId> spare) const {
+  const std::size_t members = store_.nodes_each();
+  const std::size_t hosts_each = divide_up(store_.cluster_hosts.size(), members);
+  const std::size_t further = spare.size() / hosts_each;
+  store_.cluster_hosts.insert(store_.cluster_hosts.end(), spare.begin(), spare.end());
+  std::vector<HostId> all;
+  for (std::size_t shard = 0; shard < shards_; ++shard) {
+    const auto group = std::span(store_.hosts).subspan(shard * members, members);
+    all.insert(all.end(), group.begin(), group.end());
+    for (const HostId host : store_.shards_share_process
+                                 ? std::span<const HostId>(store_.cluster_hosts)
+                                 : spare.subspan(shard % hosts_each * further, further)) {
+      if (std::ranges::count(group, host) == 0) all.push_back(host);
+    }
+  }
+  store_.hosts = std::move(all);
+  store_.members = members;
+}
+
 void ClusterReader::place_shards(bool on_own_hosts) const {
   if (reading_.is_at_fault(object_.pointer())) store_.hosts.clear();
   if (store_.hosts.empty()) return;
-  store_.cluster_hosts = std::move(store_.hosts);
+  const std::vector<HostId> all = std::move(store_.hosts);
+  const auto spare = std::span(all).last(spare_hosts_.value_or(0));
+  store_.cluster_hosts.assign(all.data(), spare.data());
   store_.copies = static_cast<std::uint32_t>(shards_);
   const std::size_t replicas = std::min(replicas_, store_.cluster_hosts.size());
   const Topology& topology = reading_.scenario.topology;
@@ -165,6 +203,7 @@ void ClusterReader::place_shards(bool on_own_hosts) const {
   if (home_replicas_ > 0) check_homes();
   reading_.fill(object_.at("nodes"), replicas);
   if (sizes.size() == 1) reading_.fill(object_.at("hosts"), hosts);
+  if (spare_hosts_) add_spare_nodes(spare);
 }
 
 void ClusterReader::check_homes() const {
@@ -253,6 +292,10 @@ void ClusterReader::add_parts(std::vector<ServiceSettings>& parts) const {
       part(router_suffix, *shard_router(reading_.catalog), routers.value_or(max_default_routers));
   read_router_parameters(router);
   if (!store_.is_cluster()) return;
+  // Only a host whose process runs the router, too, brings one when it joins.
+  const std::size_t first = store_.cluster_hosts.size() - spare_hosts_.value_or(0);
+  if (!store_.shards_share_process) router.hosts.resize(std::min(router.hosts.size(), first));
+  router.spare = router.hosts.size() - std::min(router.hosts.size(), first);
   const bool clients_route = to_json(router.parameter("routing")) == "client";
   for (const char* key : {"routers", "check_timeout"}) {
     if (clients_route && object_.has(key))

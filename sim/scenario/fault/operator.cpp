@@ -33,6 +33,9 @@ Operator::Operator(EventQueue& queue, std::vector<Service*> services,
   for (std::size_t i = 0; i < faults.size(); ++i) {
     if (std::holds_alternative<Change>(faults[i].fault)) queue.at(faults[i].at, on_change, this, i);
   }
+  for (std::uint32_t i = 0; i < settings.size(); ++i) {
+    if (settings[i].members) stores_.try_emplace(i, *services_[i]);
+  }
 }
 
 void Operator::on_change(void* self, std::uint64_t fault) {
@@ -47,6 +50,9 @@ void Operator::on_change(void* self, std::uint64_t fault) {
     }
     if (step.nodes) deployment.set_nodes(*step.nodes, step.pace);
     if (step.reshard_to) reshard(*that.services_[step.service], *step.reshard_to);
+    for (const StoreOrder& order : step.orders)
+      that.stores_.try_emplace(step.service, *that.services_[step.service])
+          .first->second.carry_out(order);
   }
 }
 

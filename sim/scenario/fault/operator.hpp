@@ -3,12 +3,14 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <span>
 #include <string>
 #include <vector>
 
 #include "sim/model/service.hpp"
 #include "sim/scenario/fault/settings.hpp"
+#include "sim/scenario/fault/store_operator.hpp"
 #include "sim/scenario/service_settings.hpp"
 
 namespace faultline {
@@ -40,6 +42,7 @@ class Operator {
   std::span<const FaultSettings> faults_;
   std::vector<std::size_t> newest_release_;  ///< by service: later ones have the value already
   std::vector<OldValue> old_values_;
+  std::map<std::uint32_t, StoreOperator> stores_;  ///< by service
 };
 
 }  // namespace faultline

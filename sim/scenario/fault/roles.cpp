@@ -16,6 +16,12 @@ bool lists(const std::vector<HostId>& hosts, HostId host) {
   return std::find(hosts.begin(), hosts.end(), host) != hosts.end();
 }
 
+/// Whether the node was no member at the start, and is one now.
+bool is_added(const Service& service, std::uint32_t number) {
+  return service.settings().members <= number % service.view().nodes.size() &&
+         service.settings().members && service.state_of(number) == MemberState::member;
+}
+
 }  // namespace
 
 bool has_leader(const Model& model) {
@@ -89,7 +95,8 @@ std::vector<RoleResolver::Pick> RoleResolver::holders(const RoleTarget& target) 
       const bool running = service.up(number) && !service.endpoint(number).paused();
       bool holds = target.all || running;
       if (target.role == Role::leader) holds = number == leader;
-      if (target.role == Role::follower) holds &= number != leader && layout.is_replica[number];
+      if (target.role == Role::follower)
+        holds &= number != leader && (layout.is_replica[number] || is_added(service, number));
       if (!holds) continue;
       found.push_back(
           {{target.service, number}, service.settings().hosts[number], &group, target.side});

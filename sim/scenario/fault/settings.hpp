@@ -11,6 +11,7 @@
 #include "sim/core/distribution.hpp"
 #include "sim/core/time.hpp"
 #include "sim/engine/topology.hpp"
+#include "sim/model/key_layout.hpp"
 #include "sim/model/service.hpp"
 
 namespace faultline {
@@ -33,6 +34,15 @@ struct RoleTarget {
   std::size_t side = 0;  ///< the group of a partition, or the end of a link
   /// The services whose nodes on the same host run in the process of the node with the role.
   std::vector<std::uint32_t> same_process{};
+};
+
+/// What the operator of a store is told to do (store_operator.hpp).
+struct StoreOrder {
+  StoreOperation::Kind kind = StoreOperation::Kind::replicas;
+  std::size_t size = 0;
+  Duration start_up{0};          ///< New hosts are ready after so long.
+  std::string place{};           ///< The leaders are to be here.
+  std::vector<bool> may_lead{};  ///< This says of each node whether it is there, and can lead.
 };
 
 /// Processes die; they restart when the fault ends. A host dies with all nodes on it.
@@ -107,6 +117,7 @@ struct Change {
     std::optional<Deployment::Rollout> rollout{};
     Deployment::Pace pace{};
     std::optional<std::uint32_t> reshard_to{};  ///< shards, or the members of a ring
+    std::vector<StoreOrder> orders{};
   };
   std::vector<Step> steps;
   bool of_workloads = false;  ///< it changes some, too (WorkloadSettings::later)

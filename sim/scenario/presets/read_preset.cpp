@@ -114,7 +114,7 @@ bool conditions_hold(const Json& when, const ServiceSettings& service) {
   const auto conditions = when.items();
   return std::all_of(conditions.begin(), conditions.end(), [&](const auto& condition) {
     const std::string& key = condition.key();
-    if (key == "nodes") return condition.value() == service.nodes_each();
+    if (key == "nodes") return condition.value() == service.members_each();
     return current_value(service, key) == condition.value();
   });
 }

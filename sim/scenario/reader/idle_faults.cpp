@@ -82,7 +82,8 @@ class IdleReason {
       std::size_t& size = sizes_[step.service];
       const std::size_t before =
           std::exchange(size, step.reshard_to ? *step.reshard_to : step.nodes.value_or(size));
-      differs = differs || size != before || step.rollout || !step.live.empty();
+      differs =
+          differs || size != before || step.rollout || !step.live.empty() || !step.orders.empty();
     }
     return differs ? "" : "its values are already in force (set others)";
   }

@@ -62,7 +62,9 @@ class Placement {
     const bool counted = known && most > 0;
     if (cluster != nullptr) {
       alternate_zones();
-      if (counted) service.hosts = take_in_turn(cluster->listed_hosts(most));
+      const std::size_t first = counted ? cluster->listed_hosts(most) : 0;
+      if (first > 0)
+        service.hosts = take_in_turn(first + cluster->spare_hosts(first, most - first));
       return;
     }
     std::optional<std::size_t> copy_count = 1;
@@ -528,12 +530,14 @@ class Settling {
 
 }  // namespace
 
-ServiceView preview(const Reading& reading, const ServiceSettings& service) {
-  const auto hosts = std::span(service.hosts).first(service.nodes_each());
-  ServiceView view{name_of_copy(service.name, service.copies, 0), numbered(hosts),
+ServiceView preview(const Reading& reading, const ServiceSettings& service, std::uint32_t copy) {
+  const auto hosts =
+      std::span(service.hosts).subspan(copy * service.nodes_each(), service.nodes_each());
+  ServiceView view{name_of_copy(service.name, service.copies, copy), numbered(hosts),
                    places_of(reading, hosts, &Host::region), reading.scenario.topology.regions,
                    places_of(reading, hosts, &Host::zone)};
   if (!service.is_cluster()) view.initial_size = service.initial_size;
+  view.roster = Roster::initial(service.members, hosts.size());
   for (const std::uint32_t position : service.upstreams) {
     const ServiceSettings& behind = reading.scenario.services[position];
     const auto keeper = keeper_of(reading.scenario.services, position);

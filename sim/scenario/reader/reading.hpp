@@ -219,7 +219,7 @@ inline std::string place_of(const std::string& pointer, std::string_view paramet
 
 /// What the model sees of its deployment before there are nodes; of several copies, what the first
 /// does. Precondition: what is behind the service is settled.
-ServiceView preview(const Reading& reading, const ServiceSettings& service);
+ServiceView preview(const Reading& reading, const ServiceSettings& service, std::uint32_t copy = 0);
 
 /// read_scenario() without the effect of "scale", and before announce_demand().
 Scenario read_unscaled(const Document& document, const Registry& registry,

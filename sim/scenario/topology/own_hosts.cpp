@@ -77,8 +77,10 @@ class OwnHosts {
     if (!object_.has("on")) reading_.fill(object_.at("on"), default_regions());
     if (!object_.has("nodes") && cluster == nullptr) reading_.fill(object_.at("nodes"), each);
     service.copies = static_cast<std::uint32_t>(copies);
-    service.hosts.resize(each * copies + spare_hosts(reading_, service, each,
-                                                     max_hosts - first_client() - each * copies));
+    const std::size_t available = max_hosts - first_client() - each * copies;
+    service.hosts.resize(each * copies + (cluster != nullptr
+                                              ? cluster->spare_hosts(each, available)
+                                              : spare_hosts(reading_, service, each, available)));
     std::vector<Host> hosts;
     hosts.reserve(service.hosts.size());
     for (std::size_t node = 0; node < service.hosts.size(); ++node) {

@@ -145,7 +145,8 @@ Clients::Clients(const WorkloadContext& context)
     clients_.push_back(
         std::make_unique<Client>(*this, site_of(settings_, site, target.view().region_names), host,
                                  order_from(host, world_, rule, target.view().nodes, knows_zones)));
-    if ((!target.settings().model->keeps_data() || target.view().initial_size) &&
+    if ((!target.settings().model->keeps_data() || target.view().initial_size ||
+         target.settings().members) &&
         target.copies() == 1) {
       clients_.back()->registered = RegisteredNodes(&target.deployment());
     }

@@ -262,14 +262,19 @@ std::string size_text(const Json& service) {
     return counted(static_cast<double>(number), noun);
   };
   if (service.contains("hosts")) {
-    return fmt::format("{} of {} on {}{}", count(service.value("initial_size", copies), "shard"),
-                       count(nodes, "node"), count(service["hosts"], "host"),
-                       service.contains("initial_size") ? " at first" : "");
+    return fmt::format(
+        "{} of {} on {}{}", count(service.value("initial_size", copies), "shard"),
+        count(service.value("members", nodes), "node"), count(service["hosts"], "host"),
+        service.contains("initial_size") || service.contains("members") ? " at first" : "");
   }
   const std::size_t first =
       service.value("initial_size", nodes - service.value("spare_nodes", std::size_t{0}));
   return (copies == 1 ? "" : fmt::format("{} replica groups of ", copies)) + count(first, "node") +
-         (first < nodes ? fmt::format(" at first, up to {}", nodes) : "");
+         (first < nodes
+              ? fmt::format(" at first, up to {}", service.contains("members")
+                                                       ? service.value("peak_nodes", first)
+                                                       : nodes)
+              : "");
 }
 
 void add_services(std::string& text, const Json& result, const Summary& run,

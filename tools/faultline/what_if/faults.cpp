@@ -231,7 +231,17 @@ Incident incident_of(const std::string& option, const std::string& value, const 
     if (const std::string load = value.substr(equals + 1); value.starts_with("load="))
       return {{{"label", "change load to " + load}, {"set", load_change(load, scenario)}},
               "change to " + value};
-    const Json own = assignments_of(written, resolve(written, value.substr(0, equals), subject),
+    const std::string name = value.substr(0, equals);
+    const std::size_t dot = name.rfind('.') + 1;
+    // At the start of a run these words stand for preferred_leader.
+    if (is_one_of(name.substr(dot), {"leader", "primary", "leader_region", "primary_region"})) {
+      const std::string store = dot == 0 ? main_service(written, "--change {}." + value)
+                                         : with_service_name(written, name.substr(0, dot - 1));
+      const Json place = with_service_name(written, value.substr(equals + 1));
+      return {{{"set", {{pointer_to("/services", store) + "/leader", place}}}},
+              "change to " + value};
+    }
+    const Json own = assignments_of(written, resolve(written, name, subject),
                                     json_or_text(value.substr(equals + 1)));
     return {{{"set", with_wiring(written, own)}}, "change to " + value};
   }

@@ -59,7 +59,7 @@ inline constexpr auto shorthands = std::to_array<Shorthand>({
     {"loss", Layer::incident, "SHARE", "lose this share of all packets, such as 2%"},
     {"flush", Layer::incident, "CACHE", "empty the cache with this name, as in cache@20s"},
     {"change", Layer::incident, "NAME=VALUE",
-     "change a setting during the run, as in shards=6@20s, nodes=4 for a ring, load=3x, or "
+     "change a setting during the run, as in shards=6@20s, nodes=5, leader=db/1, load=3x, or "
      "load=10x@20s+5s for a spike"},
 });
 

@@ -28,6 +28,7 @@ struct LeaderLock {
   Index min_log = 0;         ///< a follower with a shorter log is too far behind to be promoted
   bool deleted = false;      ///< by its holder, so no new leader of the store restarts its lease
   std::map<EndpointId, Time> member_keys{};  ///< when each standby last renewed its own key
+  std::optional<EndpointId> candidate{};     ///< An operator has named it to take the lock next.
   // How the holder lost it: for diagnoses, not for the protocol.
   bool released = false;
   bool demoted = false;

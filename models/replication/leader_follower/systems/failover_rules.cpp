@@ -34,7 +34,7 @@ void check_lock_store(ScenarioDraft& draft, const ServiceSettings& service) {
 /// Whether the lists leave the group a leader, and each has an effect on it.
 bool check_group(ScenarioDraft& draft, ServiceSettings& service, const Parameters& parameters,
                  const ServiceView& group, const Members& members) {
-  const std::size_t nodes = group.nodes.size();
+  const std::size_t nodes = service.members_each();
   const auto refuse = [&](const char* name, const std::string& message) {
     draft.refuse(service, name, message);
     return false;
@@ -94,13 +94,29 @@ void FailoverRules::before_settle(const ScenarioDraft& draft, ServiceSettings& s
   }
   const Members members(parameters, replication::view_of_copy(draft, service, 0));
   const std::size_t voters = members.count(&Member::votes);
-  const std::size_t arbiters = service.nodes_each() - members.count(&Member::has_data);
+  const std::size_t arbiters = service.members_each() - members.count(&Member::has_data);
   if (voters <= arbiters + majority(voters)) {
     parameters.replication = Replication::asynchronous;
     service.notes.emplace_back(
         R"(w: 1 is MongoDB's default where a majority needs every data node ("acks": "majority" )"
         "overrides it)");
   }
+}
+
+std::optional<std::string> FailoverRules::refuse_leader(const ServiceSettings& service,
+                                                        const ServiceView& group,
+                                                        std::uint32_t number) const {
+  if (service.model->name() != LeaderFollower::name) return std::nullopt;
+  const auto& parameters = *static_cast<const Parameters*>(service.parameters.get());
+  const bool elects = parameters.failover == Failover::election;
+  if (elects && parameters.elect_on_disconnect)
+    return "ZooKeeper has no command that hands over to a chosen server (to force an election, "
+           "crash the leader)";
+  if (parameters.places.lists(parameters.witnesses, group, number))
+    return "a witness has no data, and cannot lead (name a replica)";
+  if (elects && parameters.places.lists(parameters.non_voting, group, number))
+    return "a node that does not vote cannot be elected (name one that votes)";
+  return std::nullopt;
 }
 
 void FailoverRules::after_settle(ScenarioDraft& draft, ServiceSettings& service) const {
@@ -117,7 +133,7 @@ void FailoverRules::after_settle(ScenarioDraft& draft, ServiceSettings& service)
     const ServiceView group = replication::view_of_copy(draft, service, copy);
     const Members members(parameters, group);
     if (!check_group(draft, service, parameters, group, members)) return;
-    has_no_successor |= members.count(&Member::may_lead) == 1 && group.nodes.size() > 1;
+    has_no_successor |= members.count(&Member::may_lead) == 1 && service.members_each() > 1;
     assumes_witness |= needs_a_witness(group, members);
   }
   if (parameters.promote_in && has_no_successor) {

@@ -86,7 +86,7 @@ class FailoverMonitor : public FailoverProtocol {
   /// Sentinels only check that the leader answers. One that is back before a failover goes on
   /// leading, whatever it has lost.
   void join(bool first_boot) override {
-    if (group.own().votes) spawn(monitor());
+    start_monitor();
     if (config_.holder != self()) return;
     promote(first_boot ? EventKind::leader_elected : leader_resumed);
     if (!first_boot && parameters_.restarts_empty()) report_empty_leader();
@@ -104,7 +104,22 @@ class FailoverMonitor : public FailoverProtocol {
   }
 
   bool notices_shutdown() const override { return false; }
-  void release() override { config_.released = config_.term == leadership.term(); }
+  void members_changed() override {
+    FailoverProtocol::members_changed();
+    if (!recovery.recovering()) start_monitor();
+  }
+
+  /// SENTINEL FAILOVER, or Orchestrator's force-master-failover.
+  bool promote_by_hand() override {
+    if (!recovery.has_its_log()) return true;
+    link_replicas();
+    promote(promoted_by_hand);
+    return true;
+  }
+
+  void release(std::optional<EndpointId>) override {
+    config_.released = config_.term == leadership.term();
+  }
 
   void take_over(Term term) override {
     if (term != config_.term || !recovery.has_its_log() || !replica.may_lead()) return;
@@ -196,6 +211,10 @@ class FailoverMonitor : public FailoverProtocol {
     }));
   }
 
+  void start_monitor() {
+    if (group.own().votes && !std::exchange(monitors_, true)) spawn(monitor());
+  }
+
   Task<> monitor() {
     co_await sleep(from_seconds(random().uniform(0, seconds(parameters_.heartbeat))));
     for (;;) {
@@ -282,6 +301,7 @@ class FailoverMonitor : public FailoverProtocol {
   LeaderWatch watch_;
   Term blocked_ = 0;       ///< the last term whose failover it had to refuse
   bool outvoted_ = false;  ///< in its last poll
+  bool monitors_ = false;
   bool failing_over_ = false;
   bool converting_ = false;
 };

@@ -93,6 +93,12 @@ class Cluster final : public FailoverProtocol {
     if (term == config_.term && recovery.has_its_log()) promote(elected_in_switchover);
   }
 
+  /// CLUSTER FAILOVER TAKEOVER.
+  bool promote_by_hand() override {
+    if (recovery.has_its_log()) promote(promoted_by_hand);
+    return true;
+  }
+
   bool notices_shutdown() const override { return false; }
 
   SentinelView on(EndpointId, const OffsetPoll&) const { return {.end = writer.persisted_end()}; }

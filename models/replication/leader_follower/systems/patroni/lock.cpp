@@ -85,7 +85,7 @@ const EventKind* Lock::reason_to_step_down() {
   if (!store_) return &lock_lost;
   const Time recently = followers.recently();
   const bool needless = !failsafe_ && std::ranges::all_of(followers, [&](const Follower& each) {
-    return each.contact >= recently;
+    return each.contact >= recently || !group.member(each.node).is_present();
   });
   if (lock_.term == leadership.term()) lock_.demoted_needlessly = needless;
   return needless ? &demoted_needlessly : &demoted;
@@ -119,8 +119,23 @@ Task<bool> Lock::can_hand_over() {
   co_return co_await write_status(term);
 }
 
-void Lock::release() {
+void Lock::members_changed() {
+  if (!leadership.leading() || lock_.term != leadership.term()) return;
+  if (parameters_.min_acks) return follower_leaves();
+  FailoverProtocol::members_changed();
+  lock_.standbys = choose_standbys({}, {});
+  lock_.acks = acks_ = std::min(lock_.standbys.size(), group.members().acks());
+}
+
+/// patronictl failover. The lock of the old leader still has to expire.
+bool Lock::promote_by_hand() {
+  lock_.candidate = self();
+  return true;
+}
+
+void Lock::release(std::optional<EndpointId> chosen) {
   if (lock_.term != leadership.term()) return;
+  lock_.candidate = chosen;
   lock_.expires = context_.elapsed() + parameters_.switchover_time.value_or(Duration::zero());
   lock_.released = true;
 }
@@ -179,8 +194,11 @@ Task<> Lock::watch(std::uint64_t watch) {
 }
 
 bool Lock::may_compete() const {
-  return recovery.has_its_log() && !leadership.leading() && replica.may_lead() && is_free() &&
-         now() >= promised_until_;
+  // The others leave the operator's candidate one pass of its loop.
+  const bool gives_way = lock_.candidate.value_or(self()) != self() && !is_own() &&
+                         context_.elapsed() < expiry() + *parameters_.loop_wait;
+  return !gives_way && recovery.has_its_log() && !leadership.leading() && replica.may_lead() &&
+         is_free() && now() >= promised_until_;
 }
 
 Task<> Lock::compete() {
@@ -189,11 +207,14 @@ Task<> Lock::compete() {
   const Time expires = lock_.expires;
   const bool reaches = co_await reaches_store(store_timeout());
   if (!reaches || !may_compete()) co_return;
-  if (lags_too_far()) {
+  // Without synchronous standbys, the operator's candidate is promoted whatever it lacks.
+  const bool is_forced = lock_.candidate == self() && *parameters_.acks == 0;
+  if (lags_too_far() && !is_forced) {
     if (std::exchange(lagged_in_, term) != term) emit(promotion_refused);
     co_return;
   }
   std::vector<EndpointId> rivals = group.peers();
+  if (is_forced) rivals.clear();
   if (heir_of_ == term) std::erase(rivals, lock_.holder);  // which may have stopped by now
   auto votes = ask(rivals, VoteRequest{term + 1, writer.persisted_end(), true, lock_.released});
   co_await votes.all(poll_timeout());
@@ -256,7 +277,7 @@ void Lock::take_lock(const std::vector<EndpointId>& present) {
   if (volume_) volume_->recover();
   const EventKind& election = election_event();
   const std::vector<EndpointId> standbys = choose_standbys(present, {});
-  acks_ = std::min(standbys.size(), static_cast<std::size_t>(*parameters_.acks));
+  acks_ = std::min(standbys.size(), group.members().acks());
   // Named standbys may lack writes of earlier terms, until record_standbys() finds otherwise.
   const bool are_in_sync = !parameters_.min_acks || lock_.term == 0;
   lock_ = {.term = lock_.term + 1,
@@ -282,6 +303,7 @@ void Lock::take_lock(const std::vector<EndpointId>& present) {
 /// With what a diagnosis should say of it.
 const EventKind& Lock::election_event() const {
   if (lock_.released) return elected_in_switchover;
+  if (lock_.candidate == self()) return promoted_by_hand;
   if (lock_.holder == self() && lock_.term > 0 && !lock_.demoted_needlessly) {
     return leader_resumed;
   }

@@ -55,7 +55,9 @@ class Lock final : public FailoverProtocol {
   Index acknowledged() const override;
   void follower_leaves() override;
   Task<bool> can_hand_over() override;
-  void release() override;
+  void members_changed() override;
+  bool promote_by_hand() override;
+  void release(std::optional<EndpointId> chosen) override;
   void take_over(Term term) override;
   Obstacle without_quorum(const Inquiry& inquiry) const override;
   Obstacle as_candidate(const Inquiry& inquiry) const override;

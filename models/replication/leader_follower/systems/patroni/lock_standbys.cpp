@@ -14,16 +14,17 @@ namespace faultline::leader_follower {
 std::vector<EndpointId> Lock::choose_standbys(const std::vector<EndpointId>& present,
                                               const std::vector<EndpointId>& current) const {
   std::vector<EndpointId> standbys = group.peers();
-  std::erase_if(standbys, [this](EndpointId each) { return !group.member(each).has_data; });
+  std::erase_if(standbys, [this](EndpointId each) { return !group.member(each).acknowledges(); });
   if (!parameters_.min_acks) return standbys;
   const auto is_present = [&](EndpointId each) { return std::ranges::count(present, each) > 0; };
-  const auto count = std::clamp<std::int64_t>(std::ranges::count_if(standbys, is_present),
-                                              *parameters_.min_acks, *parameters_.acks);
+  const auto wanted = std::max(std::ranges::count_if(standbys, is_present),
+                               static_cast<std::ptrdiff_t>(*parameters_.min_acks));
   cold_sort(standbys, {}, [&](EndpointId each) {
     return std::tuple(!is_present(each), !group.member(each).may_lead,
                       std::ranges::count(current, each) == 0, context_.distance(each), each);
   });
-  standbys.resize(static_cast<std::size_t>(count));
+  standbys.resize(
+      std::min({static_cast<std::size_t>(wanted), group.members().acks(), standbys.size()}));
   return standbys;
 }
 

@@ -1,0 +1,129 @@
+// The findings on what the operator of a store did, and what that cost.
+#include <fmt/format.h>
+
+#include "sim/findings/topics.hpp"
+
+namespace faultline::findings {
+namespace {
+
+/// `is_lossless` says that the store lost no acknowledged write in the whole run.
+std::string toll_text(const summary::Resharding& move, bool is_lossless) {
+  if (!(move.before.p99 > 0 && move.during.p99 > 0)) return "";
+  return fmt::format(
+      "Meanwhile p99 latency was {} ({} before), and {} failed{}.",
+      wording::duration(move.during.p99), wording::duration(move.before.p99),
+      move.during.failed > 0 ? wording::counted(move.during.failed, "request") : "no request",
+      is_lossless ? ". No acknowledged write was lost" : "");
+}
+
+struct Resized {
+  std::string service;
+  summary::Resharding move;
+  bool is_lossless = false;
+  FAULTLINE_FINDING("resize", service, move, is_lossless)
+
+  std::string copy_text() const {
+    if (!(move.copies > 0) || !(move.bytes > 0)) return "";
+    if (move.unit == "host") {
+      return fmt::format("{} of its replicas moved, with {} (data_size, copy_limit).",
+                         wording::whole_percent(move.moved), wording::bytes(move.bytes));
+    }
+    return fmt::format("{} {} from {} leader (data_size).",
+                       move.copies > 1 ? "Each new node copied" : "The new node copied",
+                       wording::bytes(move.bytes / move.copies), move.copies > 1 ? "its" : "the");
+  }
+
+  std::string capacity_text() const {
+    const auto about = [](const summary::Resharding::State& state) {
+      return state.saturated ? "exceeded"
+                             : "about " + wording::rounded(state.capacity, 2) + " requests/s";
+    };
+    const auto is_known = [](const auto& state) { return state.saturated || state.capacity > 0; };
+    if (!is_known(move.before) || !is_known(move.after)) return "";
+    constexpr double noise = 1.15;
+    const double ratio = move.after.capacity / move.before.capacity;
+    if (ratio < noise && ratio > 1 / noise)
+      return "Its capacity stayed at " + about(move.before) + ".";
+    return fmt::format("Its capacity was {} before, and {} after.", about(move.before),
+                       about(move.after));
+  }
+
+  Finding text() const {
+    const std::string after = wording::counted(move.after.size, "node");
+    const bool replaces = move.before.size == move.after.size;
+    const std::string change = replaces
+                                   ? "replace its dead nodes"
+                                   : fmt::format("go from {:g} to {}", move.before.size, after);
+    Finding found{.harm = "", .chart = "latency"};
+    if (replaces && !(move.copies > 0)) {
+      found.harm = fmt::format("The service {} already had {} at {:.4g} s, and none was replaced.",
+                               service, after, move.from);
+      return found;
+    }
+    found.caveats = toll_text(move, is_lossless);
+    if (move.to.known()) {
+      found.time = {move.from, move.to};
+      found.harm = fmt::format("The service {} took {} to {}.", service,
+                               wording::duration(move.to - move.from), change);
+      found.cause = copy_text();
+      found.caveats += capacity_text();
+      return found;
+    }
+    found.harm = fmt::format(
+        "The service {} began to {} at {:.4g} s, and had not finished when {}.", service, change,
+        move.from, move.superseded.known() ? "the next change came" : "the run ended");
+    if (move.would_end.known()) {
+      found.cause = fmt::format("It had copied {} of {}, and would take {} in all (data_size).",
+                                wording::percent(move.progress), wording::bytes(move.bytes),
+                                wording::duration(move.length()));
+    }
+    return found;
+  }
+};
+
+struct LeaderMoved {
+  std::string service;
+  summary::Resharding move;
+  bool is_lossless = false;
+  FAULTLINE_FINDING("leader_move", service, move, is_lossless)
+
+  Finding text() const {
+    Finding found{.harm = "", .chart = "latency"};
+    if (!move.to.known()) {
+      found.harm =
+          fmt::format("The leadership of {} had not moved to {} when {}.", service, move.place,
+                      move.superseded.known() ? "the next change came" : "the run ended");
+    } else if (move.promoted || move.switchovers > 0) {
+      found.time = {move.from, move.to};
+      found.harm = fmt::format(
+          "The {} {} at {:.4g} s took {}.",
+          move.promoted ? "promotion of a replica of" : "switchover of",
+          service + (move.promoted ? ", in " : " to ") + move.place + (move.promoted ? "," : ""),
+          move.from, wording::duration(move.to - move.from));
+      if (!move.promoted) found.caveats = toll_text(move, is_lossless);
+    } else {
+      found.harm = fmt::format("The leader of {} came to be in {} without a switchover.", service,
+                               move.place);
+    }
+    if (move.needed_majority)
+      found.cause = "No replica could be promoted by hand, since a leader needs a majority.";
+    return found;
+  }
+};
+
+}  // namespace
+
+Findings findings_of_operations(const Summary& run) {
+  Findings found;
+  for (const summary::Sharding& store : run.diagnosis.sharding) {
+    const bool is_lossless = run.services[store.name].all().numbers("lost_writes") == 0;
+    for (const summary::Resharding& move : store.reshardings) {
+      if (move.is_operated()) found.push_back(finding(Resized{store.name, move, is_lossless}));
+    }
+    for (const summary::Resharding& move : store.leader_moves)
+      found.push_back(finding(LeaderMoved{store.name, move, is_lossless}));
+  }
+  return found;
+}
+
+}  // namespace faultline::findings

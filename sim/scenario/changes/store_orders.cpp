@@ -1,0 +1,115 @@
+#include "sim/scenario/changes/store_orders.hpp"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "sim/scenario/changes/spare_hosts.hpp"
+#include "sim/scenario/cluster/cluster.hpp"
+#include "sim/scenario/fault/roles.hpp"
+#include "sim/scenario/rules.hpp"
+
+namespace faultline {
+
+bool is_operable(const ServiceSettings& service) {
+  return implements(*service.model, Operable::interface_name);
+}
+
+std::optional<std::size_t> spare_for_orders(const Reading& reading, const std::string& service,
+                                            const char* key, std::size_t size) {
+  const std::set<std::size_t> sizes = sizes_set(reading, service, key);
+  if (sizes.empty() || size > max_roster_size) return std::nullopt;
+  // A node that replaces a dead one needs a host of its own, in any of the zones.
+  const bool may_replace = sizes.contains(size) || sizes.size() > 1;
+  const std::size_t largest = std::max(size, *sizes.rbegin());
+  return std::min(largest + (may_replace ? largest : 0), max_roster_size) - size;
+}
+
+StoreOrders::StoreOrders(Reading& reading, const ServiceSettings& store)
+    : reading_(reading),
+      store_(store),
+      replicas_(store.members_each()),
+      hosts_(store.is_cluster() ? hosts_in_use(store, store.copies) : replicas_) {}
+
+std::optional<StoreOrder> StoreOrders::read(const std::string& key, const Located& value) {
+  std::string refusal;
+  if (store_.model->front_door(store_.parameters.get()) != nullptr) {
+    refusal = "is a managed service, whose provider decides its nodes and leaders (remove this)";
+  } else if (key == "leader" && !has_leader(*store_.model)) {
+    refusal = "has no leader (remove this change)";
+  } else if (!is_operable(store_)) {
+    refusal = fmt::format(
+        "has the model {}, whose members and leader no operator can change (use faultline compare, "
+        "or a store that is built on raft or leader_follower)",
+        store_.model->name());
+  } else {
+    return key == "leader" ? read_leader(value) : read_size(key == "hosts", value);
+  }
+  reading_.problem(value.pointer, store_.name + " " + refusal);
+  return std::nullopt;
+}
+
+std::string StoreOrders::why_not(bool of_hosts, std::size_t size) const {
+  if (of_hosts && !store_.shards_share_process) {
+    return fmt::format(R"({0} does not move replicas between hosts (change "shards", or )"
+                       "{0}.nodes for the replicas of each shard)",
+                       store_.name);
+  }
+  if (!store_.members) {
+    return fmt::format(R"(the size of {} cannot change together with "copies", "home_replicas" or )"
+                       "a migration of keys, nor beyond {} hosts (use faultline compare)",
+                       store_.name, max_roster_size);
+  }
+  if (store_.shards_share_process && store_.is_cluster() &&
+      (of_hosts ? size < replicas_ : size > hosts_)) {
+    return fmt::format("{} replicas of each shard do not fit on {} hosts (keep as many hosts)",
+                       of_hosts ? replicas_ : size, of_hosts ? size : hosts_);
+  }
+  if (size > store_.nodes_each()) {
+    return fmt::format("{} has hosts for only {} nodes (add hosts to the topology)", store_.name,
+                       store_.nodes_each());
+  }
+  return "";
+}
+
+std::optional<StoreOrder> StoreOrders::read_size(bool of_hosts, const Located& value) {
+  const auto size = reading_.whole_number(value, 1, max_roster_size);
+  if (!size) return std::nullopt;
+  if (const std::string why = why_not(of_hosts, *size); !why.empty()) {
+    reading_.problem(value.pointer, why);
+    return std::nullopt;
+  }
+  has_grown_ |= *size >= std::exchange(of_hosts ? hosts_ : replicas_, *size);
+  return StoreOrder{of_hosts ? StoreOperation::Kind::hosts : StoreOperation::Kind::replicas, *size};
+}
+
+std::optional<StoreOrder> StoreOrders::read_leader(const Located& value) {
+  const auto place = reading_.text(value);
+  const std::size_t problems = reading_.count();
+  const auto hosts = place ? reading_.hosts(*place, value.pointer, false) : std::vector<HostId>();
+  if (!place || reading_.count() > problems) return std::nullopt;
+  StoreOrder order{.kind = StoreOperation::Kind::leader, .place = *place};
+  order.may_lead.resize(store_.hosts.size());
+  const std::size_t nodes = store_.nodes_each();
+  const std::size_t members = has_grown_ ? nodes : store_.members_each();
+  for (std::uint32_t copy = 0; copy < store_.copies; ++copy) {
+    std::optional<std::string> refusal =
+        fmt::format(R"({} has no node in "{}" at that time (name a place where it has one))",
+                    name_of_copy(store_.name, store_.copies, copy), *place);
+    for (std::uint32_t number = 0; number < members; ++number) {
+      if (std::ranges::count(hosts, store_.hosts[copy * nodes + number]) == 0) continue;
+      std::optional<std::string> own;
+      for (const ScenarioRules* rules : reading_.registry.rules()) {
+        if (!own) own = rules->refuse_leader(store_, preview(reading_, store_, copy), number);
+      }
+      order.may_lead[copy * nodes + number] = !own;
+      if (refusal) refusal = own;
+    }
+    if (!refusal) continue;
+    reading_.problem(value.pointer, *refusal);
+    return std::nullopt;
+  }
+  return order;
+}
+
+}  // namespace faultline
