@@ -149,6 +149,9 @@ class EpisodeWording {
 
   std::string remedy() const {
     if (!episode_.remedy) return "";
+    if (episode_.ended_by_promotion)
+      return "It includes the wait for the operator, who acted at " +
+             instant_text(episode_.remedy->from) + ".";
     const double took = episode_.to - episode_.remedy->from;
     return fmt::format("It ended {} {} at {}; whether that helped was not tested.",
                        took < 0.1 ? "at about the time of" : wording::duration(took) + " after",

@@ -23,14 +23,14 @@ struct Resized {
   FAULTLINE_FINDING("resize", service, move, is_lossless)
 
   std::string copy_text() const {
-    if (!(move.copies > 0) || !(move.bytes > 0)) return "";
+    if (!(move.copies > 0)) return "";
+    if (!(move.bytes > 0)) return "No data was copied, and machines start at once (startup_time).";
     if (move.unit == "host") {
       return fmt::format("{} of its replicas moved, with {} (data_size, copy_limit).",
                          wording::whole_percent(move.moved), wording::bytes(move.bytes));
     }
-    return fmt::format("{} {} from {} leader (data_size).",
-                       move.copies > 1 ? "Each new node copied" : "The new node copied",
-                       wording::bytes(move.bytes / move.copies), move.copies > 1 ? "its" : "the");
+    return fmt::format("{} new node copied {} from the leader (data_size).",
+                       move.copies > 1 ? "Each" : "The", wording::bytes(move.bytes / move.copies));
   }
 
   std::string capacity_text() const {
@@ -93,20 +93,25 @@ struct LeaderMoved {
       found.harm =
           fmt::format("The leadership of {} had not moved to {} when {}.", service, move.place,
                       move.superseded.known() ? "the next change came" : "the run ended");
-    } else if (move.promoted || move.switchovers > 0) {
-      found.time = {move.from, move.to};
+    } else if (move.promoted) {
       found.harm = fmt::format(
-          "The {} {} at {:.4g} s took {}.",
-          move.promoted ? "promotion of a replica of" : "switchover of",
-          service + (move.promoted ? ", in " : " to ") + move.place + (move.promoted ? "," : ""),
-          move.from, wording::duration(move.to - move.from));
-      if (!move.promoted) found.caveats = toll_text(move, is_lossless);
+          "The operator promoted {} as it was, since it reached no leader. It led {} from {:.4g} "
+          "s.",
+          move.place.starts_with(service + "/") ? move.place : "a replica in " + move.place,
+          service, move.to);
+    } else if (move.switchovers > 0) {
+      found.time = {move.from, move.to};
+      found.harm = fmt::format("The switchover of {} to {} took {}.", service, move.place,
+                               wording::duration(move.to - move.from));
+      if (!move.needed_majority) found.caveats = toll_text(move, is_lossless);
     } else {
       found.harm = fmt::format("The leader of {} came to be in {} without a switchover.", service,
                                move.place);
     }
     if (move.needed_majority)
-      found.cause = "No replica could be promoted by hand, since a leader needs a majority.";
+      found.cause =
+          "It had to wait for an election: a store that needs a majority promotes no replica by "
+          "hand.";
     return found;
   }
 };

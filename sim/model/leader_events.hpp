@@ -12,7 +12,12 @@ inline constexpr Reason lock_lost{Reason::Role::change,
                                   "{node} could not renew its lock and stepped down as leader"};
 inline constexpr Reason resumption{Reason::Role::change,
                                    "there was no failover, and {node} resumed as leader"};
+inline constexpr Reason switchover{Reason::Role::change,
+                                   "{node} took over as leader in a switchover"};
 }  // namespace reasons
+
+inline constexpr EventKind elected_in_switchover =
+    EventKind::leader_elected.with(reasons::switchover);
 
 // Why a leader stepped down. Every service counts these two, whatever its figures() are.
 inline constexpr EventKind quorum_lost = EventKind{"quorum lost"}.with(reasons::quorum_lost);

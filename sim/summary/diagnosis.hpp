@@ -231,6 +231,7 @@ struct Episode {
   std::optional<BlockedShards> shards;
   std::optional<StoppedNodes> stopped_nodes;
   std::optional<Fault> remedy;
+  bool ended_by_promotion = false;
   std::vector<SettingRef> settings;
   Names assumes, rests_on;
   Guesses guesses;                            ///< derived
@@ -247,7 +248,7 @@ struct Episode {
                    symptom, trigger, reasons, causes, limit, filled, delay, amplifier, events,
                    stale, shards, stopped_nodes, remedy, settings, assumes, rests_on, guesses,
                    hot_partition, run_has_faults, outage_elsewhere, hit_other_kinds, from_start,
-                   wasted, rise)
+                   wasted, rise, ended_by_promotion)
 
   bool is(SymptomKind kind) const { return symptom.kind == kind; }
 };

@@ -5,10 +5,6 @@
 
 namespace faultline::leader_follower {
 
-inline constexpr Reason switchover{Reason::Role::change,
-                                   "{node} took over as leader in a switchover"};
-inline constexpr EventKind elected_in_switchover = EventKind::leader_elected.with(switchover);
-
 inline constexpr Reason manual_promotion{Reason::Role::change, "an operator promoted {node}"};
 inline constexpr EventKind promoted_by_hand = EventKind::leader_elected.with(manual_promotion);
 

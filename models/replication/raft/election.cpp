@@ -54,7 +54,7 @@ Task<> Raft::stand_for_election(bool by_transfer) {
   become_follower(request.term);
   leadership_.become_candidate();
   disk().voted_for.set(my_number() + 1);
-  if (co_await win_votes(request)) become_leader();
+  if (co_await win_votes(request)) become_leader(by_transfer);
 }
 
 /// True once a majority has voted for this server, and nothing has happened meanwhile.
@@ -143,7 +143,7 @@ void Raft::become_follower(Term term) {
   leadership_.become_follower(std::nullopt);
 }
 
-void Raft::become_leader() {
+void Raft::become_leader(bool by_transfer) {
   const Index next_index = log().last() + 1;
   leadership_.become_leader(
       self(), {.first_index = next_index,
@@ -154,7 +154,7 @@ void Raft::become_leader() {
   followers_.begin_term(nodes().size(), next_index);
   membership_.end_change();
   transfer_.begin_term();
-  emit(EventKind::leader_elected, current_term());
+  emit(by_transfer ? elected_in_switchover : EventKind::leader_elected, current_term());
   // All that was committed before is in this log, but a leader does not know how much of its log
   // that is until an entry of its own term is committed (section 8).
   append(Entry{});

@@ -103,6 +103,11 @@ Task<> Raft::change_members(Members target) {
       }
     }
   }
+  // An heir that lacks this entry would lose its election.
+  while (transfer_.heir()) {
+    co_await sleep(catch_up_poll);
+    if (!leads(term) || !membership_.is_changing(change)) co_return;
+  }
   Entry entry;
   entry.kind = Entry::Kind::configuration;
   entry.configuration = {configuration().members, target};
@@ -131,7 +136,7 @@ void Raft::go_on_with_change() {
 bool Raft::reach_members(Members target) {
   if (commit_index_ < std::max(term_start(), membership_.latest_index())) return false;
   if (configuration() == Configuration{target, {}}) return true;
-  if (!membership_.may_change(current_term())) return false;
+  if (!membership_.may_change(current_term()) || transfer_.heir()) return false;
   const Members added = target.without(configuration().all());
   if (!added.empty()) followers_[added.lowest()] = {.next_index = log().last() + 1};
   spawn(change_members(target));
@@ -157,8 +162,8 @@ bool Raft::remove_member(std::uint32_t number) {
 
 void Raft::hand_over_to(std::uint32_t number) {
   const Peer& heir = followers_[number];
-  if (!transfer_.heir() && heir.pipelining && now() < heir.contact + 2 * parameters_.heartbeat)
-    begin_transfer(number);
+  if (transfer_.heir() || configuration().joint()) return;
+  if (heir.pipelining && now() < heir.contact + 2 * parameters_.heartbeat) begin_transfer(number);
 }
 
 // ---- leadership handed over --------------------------------------------------------------------

@@ -222,7 +222,7 @@ class Raft : public LedNode<Raft>,
   }
   bool content() const;
   void become_follower(Term term);
-  void become_leader();
+  void become_leader(bool by_transfer = false);
   void resume_first_term(std::uint32_t leader);
   void step_down();
   Task<> reign(Term term);

@@ -131,6 +131,14 @@ const Change* change_of(const Run& run, const FaultSpan& span) {
   return std::get_if<Change>(&run.scenario().faults[span.fault].fault);
 }
 
+const StoreOperation* operation_of(const Run& run, const FaultSpan& span) {
+  const Change* const change = change_of(run, span);
+  if (change == nullptr || change->steps.size() != 1) return nullptr;
+  const auto& all = run.services()[change->steps.front().service]->view().layout->operations;
+  const auto found = std::ranges::find(all, span.from, &StoreOperation::at);
+  return found == all.end() ? nullptr : &*found;
+}
+
 bool is_old_change(const Run& run, const FaultSpan& span, Time at) {
   const FaultSettings& fault = run.scenario().faults[span.fault];
   return change_of(run, span) != nullptr && at > fault.at + *fault.length + grace_of(run);
@@ -182,6 +190,9 @@ Trigger suspects_of(const Run& run, TimeWindow harm, Duration grace) {
     // A change in the midst of harm is a response to it. If it adds harm, a new stretch begins.
     if (span.from > harm.from + grace && change_of(run, span) != nullptr) continue;
     if (const Change* change = change_of(run, span)) span.to = change->undone;
+    // An operation that has taken no node away leaves no weakness behind.
+    if (const StoreOperation* done = operation_of(run, span); done && done->after >= done->before)
+      span.to = std::min(done->ended, done->superseded);
     if (span.to >= harm.from - grace) {
       recent.push_back(span);
     } else if (std::ranges::count(trigger.earlier, span.fault, &FaultSpan::fault) == 0) {

@@ -34,6 +34,8 @@ Duration grace_of(const Run& run);
 
 /// Null if it is a fault.
 const Change* change_of(const Run& run, const FaultSpan& span);
+/// Returns what the operator of a store made of the change, or null if it is no such change.
+const StoreOperation* operation_of(const Run& run, const FaultSpan& span);
 /// Whether it is a change that was complete a good while before `at`.
 bool is_old_change(const Run& run, const FaultSpan& span, Time at);
 /// The change during an episode that it ended soon after.

@@ -12,6 +12,7 @@
 #include "sim/core/plain_text.hpp"
 #include "sim/run/diagnosis/reigns.hpp"
 #include "sim/run/diagnosis/settings_in_force.hpp"
+#include "sim/run/diagnosis/triggers.hpp"
 #include "sim/run/metrics/tcp_obstacles.hpp"
 #include "sim/run/result/architecture.hpp"
 #include "sim/run/wording.hpp"
@@ -262,7 +263,11 @@ std::vector<std::string> CauseWording::assumptions(const Episode& of) const {
     if (!is_dead_router && (std::ranges::none_of(of.changes, is_its) ||
                             !failed_over(run_, service, {of.from(), of.to()})))
       continue;
-    if (!store.silence_assumption.empty() && !kills_processes(of.trigger))
+    const auto is_by_hand = [&](const std::optional<FaultSpan>& span) {
+      return span && operation_of(run_, *span) != nullptr;
+    };
+    if (!store.silence_assumption.empty() && !kills_processes(of.trigger) &&
+        !is_by_hand(of.trigger.fault) && !is_by_hand(of.remedy))
       all.push_back(store.silence_assumption);
     if (!store.client_assumption.empty() && !has_driver(of.of))
       all.push_back(store.client_assumption);

@@ -13,6 +13,7 @@
 #include "sim/model/leader_events.hpp"
 #include "sim/run/diagnosis/limits.hpp"
 #include "sim/run/diagnosis/reigns.hpp"
+#include "sim/run/diagnosis/triggers.hpp"
 #include "sim/run/result/cause_wording.hpp"
 #include "sim/run/result/path_labels.hpp"
 #include "sim/run/result/result.hpp"
@@ -98,6 +99,8 @@ class DiagnosisWriter {
     if (of.filled) json["filled"] = limit(*of.filled);
     if (of.wasted > 0) json["wasted"] = of.wasted;
     if (of.remedy) json["remedy"] = fault(*of.remedy);
+    if (const StoreOperation* remedy = of.remedy ? operation_of(run_, *of.remedy) : nullptr)
+      json["ended_by_promotion"] = remedy->promoted;
     json["settings"] = settings(of, json);
     return json;
   }

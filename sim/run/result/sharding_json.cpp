@@ -105,7 +105,7 @@ class ShardAnalyst : public ShardedService {
                                     {"switchovers", each.switchovers},
                                     {"promoted", each.promoted},
                                     {"needed_majority", each.needed_majority}}
-                             : copies_of(each, end));
+                             : copies_of(each, std::min(each.superseded, service_.world().queue.now())));
       list.push_back(std::move(found));
     }
     return list;

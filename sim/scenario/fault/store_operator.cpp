@@ -128,7 +128,9 @@ void StoreOperator::pursue_leader(Group& group) {
     group.is_ordered = false;
     return;
   }
-  if (!next) return;
+  // A new leader would begin the copy to a joining node again.
+  if (!next || (!group.is_ordered && std::ranges::count(roster.states, MemberState::joining) > 0))
+    return;
   if (leader && are_connected(group, *leader, *next)) {
     if (group.is_ordered && !group.predecessor && moving_) ++operations_[*moving_].switchovers;
     group.predecessor = leader;
@@ -151,24 +153,19 @@ void StoreOperator::pursue_leader(Group& group) {
 /// majority. Other nodes leave last, so that their successors are there.
 void StoreOperator::pursue_members(Group& group) {
   const Roster& roster = service_.view(group.copy).roster;
-  std::optional<std::tuple<int, std::uint32_t>> next;
+  std::optional<std::tuple<bool, bool, bool, std::uint32_t>> next;
   for (std::uint32_t number = 0; number < roster.states.size(); ++number) {
     const bool is_wanted = group.members && group.members->contains(number);
     if (roster[number] == (is_wanted ? MemberState::member : MemberState::absent)) continue;
     const bool is_dead = service_.has_crashed(node(group, number));
     const bool is_begun = roster[number] != MemberState::absent && !roster.serves(number);
-    const std::tuple step(is_begun && !is_wanted ? 0
-                          : is_begun             ? 1
-                          : is_wanted            ? 3
-                          : is_dead              ? 2
-                                                 : 4,
-                          number);
+    const std::tuple step(!is_begun, is_wanted || !is_dead, !is_wanted, number);
     next = std::min(next.value_or(step), step);
   }
   const auto leader = leader_of(group);
   if (!next) return group.members.reset();
   if (!leader || !group.members) return;
-  const std::uint32_t number = std::get<1>(*next);
+  const std::uint32_t number = std::get<3>(*next);
   if (group.members->contains(number)) return add(group, *leader, number);
   remove(group, *leader, number);
 }
