@@ -33,7 +33,7 @@ void Participant::follow_term() {
     const auto branch = std::make_shared<Branch>(record);
     branch->term = term;
     add(branch);
-    for (const auto& [key, mode] : branch->locks) locks_.take(id, key, mode);
+    for (const auto& [key, mode] : branch->locks) try_lock(id, key, mode);
     for (const auto& [key, value] : branch->rows) prepared_rows_[key] = branch.get();
   }
   for (const auto& [id, branch] : earlier) end(*branch, false);
@@ -58,8 +58,7 @@ bool Participant::may_commit(Branch& branch) {
   if (parameters_.tracks_reads() && completes_dangerous_structure(branch)) return false;
   if (parameters_.validates_reads() && transaction.has_locks) {
     for (const auto& [key, seen] : branch.reads) {
-      if (!locks_.try_acquire(transaction.id, key, LockMode::shared) ||
-          replica_.newest(key) != seen)
+      if (!try_lock(transaction.id, key, LockMode::shared) || replica_.newest(key) != seen)
         return false;
       branch.locks.try_emplace(key, LockMode::shared);
     }

@@ -64,7 +64,9 @@ Task<Response> Participant::write_alone(Request request) {
   co_await executor_.compute(request);
   const std::uint64_t owner = ~++plain_puts_;  // No transaction has such a number.
   const Time deadline = bounded(parameters_.commit_protocol ? request.deadline : never, now());
-  if (!locks_.try_acquire(owner, request.key, LockMode::exclusive) &&
+  const bool is_free =
+      !locks_.holder_of(request.key) && uncontended_.try_emplace(request.key, owner).second;
+  if (!is_free && !try_lock(owner, request.key, LockMode::exclusive) &&
       !co_await locks_.await_turn(owner, deadline)) {
     locks_.release(owner);
     co_return undecided(Error::timeout);
@@ -75,7 +77,12 @@ Task<Response> Participant::write_alone(Request request) {
   const Time commit_began = now();
   Response response = co_await replica_.process(request);
   if (response.outcome == Outcome::unknown) doubtful_put_ = replica_.log_state().last;
-  unlock(owner, locked_at, commit_began);
+  if (const auto put = uncontended_.find(request.key);
+      put != uncontended_.end() && put->second == owner) {
+    uncontended_.erase(request.key);
+  } else {
+    unlock(owner, locked_at, commit_began);
+  }
   co_return response;
 }
 
@@ -184,9 +191,17 @@ Task<Response> Participant::write(Branch& branch, Request request) {
 
 // ---- row locks ----------------------------------------------------------------------------------
 
+bool Participant::try_lock(std::uint64_t owner, Key key, LockMode mode) {
+  if (const auto put = uncontended_.find(key); put != uncontended_.end()) {
+    locks_.take(put->second, key, LockMode::exclusive);
+    uncontended_.erase(key);
+  }
+  return locks_.try_acquire(owner, key, mode);
+}
+
 Task<Error> Participant::acquire(Branch& branch, Key key, LockMode mode, Time deadline) {
   const std::uint64_t id = branch.transaction().id;
-  if (locks_.try_acquire(id, key, mode)) co_return Error::none;
+  if (try_lock(id, key, mode)) co_return Error::none;
   if (parameters_.on_conflict == OnConflict::abort) co_return Error::conflict;
   const Time asked = now();
   const Duration patience = parameters_.deadlock_delay();
@@ -244,6 +259,11 @@ bool Participant::is_deadlocked(std::uint64_t transaction) const {
     }
   }
   return false;
+}
+
+void Participant::committed_locally(Key key) {
+  if (prepared_rows_.contains(key) || uncontended_.erase(key) > 0) return;
+  if (const auto holder = locks_.holder_of(key)) locks_.release(*holder);
 }
 
 void Participant::unlock(std::uint64_t owner, Time locked_at, Time commit_began) {

@@ -23,6 +23,7 @@
 #include "models/replication/transactions/parameters.hpp"
 #include "sim/components/transactions/lock_manager.hpp"
 #include "sim/components/transactions/messages.hpp"
+#include "sim/core/flat_map.hpp"
 
 namespace faultline::replication {
 
@@ -58,9 +59,7 @@ class Participant {
   /// The leader is about to change what newest() returns, by an entry of its own term.
   void replacing(Key key);
   /// The writer of this row needs its locks no more, although its entry is not replicated yet.
-  void committed_locally(Key key) {
-    if (!prepared_rows_.contains(key)) locks_.release_holder_of(key);
-  }
+  void committed_locally(Key key);
 
  private:
   using Locks = LockManager<std::uint64_t>;
@@ -116,6 +115,7 @@ class Participant {
   Task<Response> execute(Request request, bool has_connection = false);
   Task<Response> read(Branch& branch, Request request);
   Task<Response> write(Branch& branch, Request request);
+  bool try_lock(std::uint64_t owner, Key key, LockMode mode);
   Task<Error> acquire(Branch& branch, Key key, LockMode mode, Time deadline);
   Task<Error> lock(Branch& branch, Key key, LockMode mode, Time deadline);
   bool is_deadlocked(std::uint64_t transaction) const;
@@ -147,6 +147,8 @@ class Participant {
   Cluster& cluster_;
   Records& records_;
   Locks locks_;
+  /// The locks of plain puts, by row. One moves into `locks_` only when another owner asks for it.
+  FlatMap<Key, std::uint64_t> uncontended_;
   std::uint64_t term_ = 0;
   std::uint64_t plain_puts_ = 0;
   std::uint64_t doubtful_put_ = 0;  ///< The log has puts up to here that have given up their locks.

@@ -138,10 +138,6 @@ class LockManager {
     wake(granted);
     return !granted.empty();
   }
-  /// The same for whoever holds the lock of `key`.
-  void release_holder_of(Key key) {
-    if (const std::optional<Owner> holder = table_.holder_of(key)) release(*holder);
-  }
   /// Gives back one lock, before the others.
   void release(const Owner& owner, Key key) { wake(table_.release(owner, key)); }
 
@@ -149,6 +145,7 @@ class LockManager {
   bool excluded(const Owner& owner, Key key, LockMode mode) const {
     return table_.excluded(owner, key, mode);
   }
+  std::optional<Owner> holder_of(Key key) const { return table_.holder_of(key); }
   bool empty() const { return table_.empty(); }
 
  private:
