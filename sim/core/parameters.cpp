@@ -14,7 +14,7 @@ namespace faultline {
 
 const ParameterInfo* ParameterList::find(std::string_view name) const {
   for (const ParameterInfo& info : info_) {
-    if (info.name == name) return &info;
+    if (info.name.size() == name.size() && info.name == name) return &info;
   }
   return nullptr;
 }
