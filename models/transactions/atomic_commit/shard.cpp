@@ -13,10 +13,8 @@ Task<Executed> AtomicCommit::on(EndpointId, Execute execute) {
     co_return Executed();
   }
   const Shared<Statements> statements = execute.statements;
-  const auto branch = std::make_shared<Branch>();
-  branch->statements = statements;
-  const std::size_t writes = statements->writes().size();
-  branch->size = writes == 0 ? 0 : execute.size / writes;
+  const auto branch =
+      std::make_shared<Branch>(statements, size_per_write(*statements, execute.size));
   branches_.emplace(transaction, branch);
   spawn(give_up_unless_asked(transaction));
 

@@ -65,8 +65,7 @@ Task<Response> Calvin::serve(Request request) {
   const auto pending = std::make_shared<Pending>();
   pending->shards = shards_.owners_of(statements->reads()).size();
   pending_[number] = pending;
-  const std::size_t writes = statements->writes().size();
-  Entry entry(number, statements, writes == 0 ? 0 : request.size / writes);
+  Entry entry(number, statements, size_per_write(*statements, request.size));
   entry.cause = context_.endpoint().world().cause;
   tell(sequencer(), Submit(std::move(entry)));
   const bool answered = co_await pending->line.until(context_.endpoint(), 1, parameters_.timeout);

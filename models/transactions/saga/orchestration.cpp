@@ -23,10 +23,9 @@ void Saga::start() {
 Task<Response> Saga::serve(Request request) {
   co_await compute(parameters_.work);
   const Shared<Statements> statements = statements_of(request);
-  const std::size_t writes = statements->writes().size();
   const State state(numbers_.next(context_.elapsed()), statements,
-                    writes == 0 ? 0 : request.size / writes);
-  if (writes > 0) {
+                    size_per_write(*statements, request.size));
+  if (!statements->writes().empty()) {
     if (full()) co_return refused(refuse_saga());
     ++asked_for_;
     const Response response = co_await carry_through(state);

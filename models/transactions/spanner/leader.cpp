@@ -18,11 +18,8 @@ Task<Executed> Spanner::on(EndpointId, Execute execute) {
   const Shared<Statements> statements = execute.statements;
   Executed executed;
   if (!execute.continues) {
-    const auto branch = std::make_shared<Branch>();
-    branch->statements = statements;
-    const std::size_t writes = statements->writes().size();
-    branch->size = writes == 0 ? 0 : execute.size / writes;
-    branches_.emplace(transaction, branch);
+    const Bytes size = size_per_write(*statements, execute.size);
+    branches_.emplace(transaction, std::make_shared<Branch>(statements, size));
     spawn(give_up_unless_asked(transaction));
   } else if (!find(transaction)) {  // It was wounded, or lost with its leader.
     executed.error = Error::conflict;

@@ -17,12 +17,11 @@ Task<Response> Spanner::run_statement(Request request) {
   Response response;
   if (statement.accesses_row()) response = co_await access_row(session, request);
   if (statement.kind == Statement::Kind::commit) {
-    const std::size_t writes = session.values.size();
     const auto all = Shared<Statements>::make(session.keys, session.values);
     std::vector<EndpointId> leaders;
     for (const EndpointId first : groups_of(*all)) leaders.push_back(session.leaders.at(first));
     response = co_await commit(session.transaction, leaders, leaders.front(),
-                               {all, session.size / std::max<std::size_t>(writes, 1)});
+                               {all, size_per_write(*all, session.size)});
     if (response.accepted()) emit(transaction_committed, request.operation);
   } else if (statement.kind == Statement::Kind::rollback || !response.accepted()) {
     const auto leaders = std::ranges::to<std::vector>(std::views::values(session.leaders));

@@ -69,6 +69,11 @@ inline Shared<Statements> statements_of(const Request& request) {
   return Shared<Statements>::make(std::array<Key, 1>{request.key}, 0U, nil);
 }
 
+/// The size of each value that a transaction writes, if all of them together have `total` bytes.
+inline Bytes size_per_write(const Statements& statements, Bytes total) {
+  return statements.writes().empty() ? 0 : total / statements.writes().size();
+}
+
 /// Why not all have agreed: somebody said no, or some said nothing.
 template <class Reply>
 Error why_not_all(const Replies<Reply>& replies) {
