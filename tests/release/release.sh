@@ -45,6 +45,8 @@ corrected+='|what-if|chain|isolation|monotonic|tombstones|lock|resized)$'
 corrected+='|^a087afff/(sweep|design|changed|what-if|versus|isolation)$'
 # What works in batches or only lags has no projection.
 corrected+='|^a087afff/(run|printed.json|trials|comparison|large|driver|resharded)$'
+# The last two corrections also change these results of the releases before.
+corrected+='|^(bc7e1781|88df4c64|e31d5155)/(sweep|printed.json)$'
 
 # kept WHAT OLD NEW...: all that each OLD has, its NEW has too.
 kept() { node "$here/compare.mjs" "$@" > missing 2>&1 || complain "$2: $(< missing)"; }
