@@ -129,12 +129,16 @@ Task<Response> MultiLeader::write(Request request) {
   }
   Response response = succeeded();
   const auto* const condition = again ? nullptr : request.body().as<WriteCondition>();
+  // A region orders its own writes, so only those of different regions conflict.
+  const bool is_ordered =
+      parameters_.regional == true && parameters_.conflicts == Conflicts::last_writer_wins;
+  Record* const row =
+      !again && (is_ordered || condition != nullptr) ? &regional_row(request.key) : nullptr;
   if (condition != nullptr) {
-    const Record& row = regional_row(request.key);
-    if (!condition->admits(row.shown(), request.value)) co_return not_written(row.shown());
-    response = replaced(row.shown());
-    enter(request.key, row);
+    if (!condition->admits(row->shown(), request.value)) co_return not_written(row->shown());
+    response = replaced(row->shown());
   }
+  if (row != nullptr) enter(request.key, *row);
   Update update;
   Places places;
   if (!again) {
@@ -145,7 +149,7 @@ Task<Response> MultiLeader::write(Request request) {
     update.written = context_.elapsed();
     update.record = updated(request);
     enter(update.key, update.record);
-    if (condition != nullptr) regional_row(update.key) = update.record;
+    if (row != nullptr) *row = update.record;
     places = put_into_outboxes(update, context_.number());
   }
   response.token = token_after(request);

@@ -53,8 +53,8 @@ Record MultiLeader::shown_record(Key key) const {
   return row != shown_.end() ? row->second : Record();
 }
 
-/// The row on which this region tests conditions. It stands for the region's leader, which is no
-/// node here, so the nodes share it. What this node writes next is later than that row.
+/// The row on which this region orders writes and tests conditions. It stands for the region's
+/// leader, which is no node here, so the nodes share it. What this node writes next is later.
 Record& MultiLeader::regional_row(Key key) {
   using RegionalRows = std::map<std::pair<std::uint32_t, Key>, Record>;
   const ServiceView& service = context_.service();

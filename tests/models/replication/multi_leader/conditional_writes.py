@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Conditional writes on a global table of DynamoDB, which each region tests by itself.
+"""Writes on a global table of DynamoDB, which each region orders and tests by itself.
 
 usage: conditional_writes.py PROGRAM [-k NAME]
 """
@@ -40,6 +40,13 @@ class GlobalTable(ProgramCase):
             self.assertAlmostEqual(api["sold"], 100, delta=3 if faults else 0)
             self.assertLess(clients["latency"]["p50"], 0.015)
             self.assertIn(CAUSE, text)
+
+    def test_plain_writes_conflict_only_between_regions(self):
+        def conflicts(**users):
+            result = result_of(shop([{"put": "db"}], 20, **users), "--no-reruns")
+            return result["services"]["db"]["phases"]["all"]["conflicts"]
+        self.assertEqual(conflicts(**{"from": "us-east-1"}), 0)
+        self.assertGreater(conflicts(), 0)
 
     def test_two_regions_that_are_cut_off_each_sell_everything(self):
         for step, keys, stock in (DECREMENT, 1, 100), (HOLD, 20, 20):
