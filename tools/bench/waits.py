@@ -28,6 +28,9 @@ RATIOS = [
     ("hunt etcd", FIRST, 20),
     (f"resilience {CHAIN}", FIRST, 10),
     (f"capacity {CHAIN}", FIRST, 4.8),
+    *((f"run {store}:data_size=1TB --change nodes=4",
+       f"run {store}:data_size=10GB --change nodes=4", 1.5)
+      for store in ("postgres", "mongodb", "etcd", "cockroachdb")),
 ]
 MAX_TENFOLD_TIME = 12
 # A command, and the small size that takes the place of its braces.

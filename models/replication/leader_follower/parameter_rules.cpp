@@ -395,6 +395,9 @@ void LeaderFollower::settle(Parameters& parameters, const ServiceView& service, 
                                                        : "lag replaces ship_delay");
   const auto acks = static_cast<std::size_t>(parameters.acks.value_or(0).number);
   out.writes_wait_for = acks == 0 ? "the leader" : with_count(acks, "follower") + " (acks)";
+  if (!service.roster.is_fixed() && !parameters.acks->keyword.empty())
+    out.writes_wait_for =
+        parameters.acks->keyword == "all" ? "all followers (acks)" : "a majority (acks)";
   if (acks == 0 && parameters.shared_storage == true)
     out.writes_wait_for = "storage in 2 of 3 zones";
   if (parameters.failover == Failover::none) return;

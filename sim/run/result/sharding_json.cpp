@@ -100,12 +100,13 @@ class ShardAnalyst : public ShardedService {
                     {"during", requests_in({each.at, seen_until})},
                     {"after", state_in(quiet_time(each.ended), each.after)}};
       if (each.superseded != never) found["superseded"] = seconds(each.superseded);
-      found.update(of_leader ? Json{{"unit", "leader"},
-                                    {"place", each.place},
-                                    {"switchovers", each.switchovers},
-                                    {"promoted", each.promoted},
-                                    {"needed_majority", each.needed_majority}}
-                             : copies_of(each, std::min(each.superseded, service_.world().queue.now())));
+      found.update(of_leader
+                       ? Json{{"unit", "leader"},
+                              {"place", each.place},
+                              {"switchovers", each.switchovers},
+                              {"promoted", each.promoted},
+                              {"needed_majority", each.needed_majority}}
+                       : copies_of(each, std::min(each.superseded, service_.world().queue.now())));
       list.push_back(std::move(found));
     }
     return list;

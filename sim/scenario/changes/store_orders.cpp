@@ -56,8 +56,9 @@ std::string StoreOrders::why_not(bool of_hosts, std::size_t size) const {
                        store_.name);
   }
   if (!store_.members) {
-    return fmt::format(R"(the size of {} cannot change together with "copies", "home_replicas" or )"
-                       "a migration of keys, nor beyond {} hosts (use faultline compare)",
+    return fmt::format(R"(the size of {} cannot change together with "shards", nor with "copies", )"
+                       R"("home_replicas", "balance" or "lost_after", nor beyond {} hosts (use )"
+                       "faultline compare)",
                        store_.name, max_roster_size);
   }
   if (store_.shards_share_process && store_.is_cluster() &&
@@ -79,7 +80,8 @@ std::optional<StoreOrder> StoreOrders::read_size(bool of_hosts, const Located& v
     reading_.problem(value.pointer, why);
     return std::nullopt;
   }
-  has_grown_ |= *size >= std::exchange(of_hosts ? hosts_ : replicas_, *size);
+  const std::size_t before = std::exchange(of_hosts ? hosts_ : replicas_, *size);
+  has_new_nodes_ |= of_hosts || *size >= before;
   return StoreOrder{of_hosts ? StoreOperation::Kind::hosts : StoreOperation::Kind::replicas, *size};
 }
 
@@ -91,11 +93,21 @@ std::optional<StoreOrder> StoreOrders::read_leader(const Located& value) {
   StoreOrder order{.kind = StoreOperation::Kind::leader, .place = *place};
   order.may_lead.resize(store_.hosts.size());
   const std::size_t nodes = store_.nodes_each();
-  const std::size_t members = has_grown_ ? nodes : store_.members_each();
+  // A node that has crashed may leave in place of the last one.
+  const bool has_crashes = std::ranges::any_of(reading_.scenario.faults, [](const auto& each) {
+    return std::holds_alternative<CrashFault>(each.fault);
+  });
+  const std::size_t first_members = has_crashes ? store_.members_each() : replicas_;
+  const std::size_t members = has_new_nodes_ ? nodes : first_members;
+  // A region or a zone is for all shards. A host or a node is for the shards that it has.
+  const bool is_site = !reading_.scenario.topology.zones_of(*place).empty();
+  const auto node = is_site ? std::nullopt : reading_.node(*place, value.pointer);
+  std::optional<std::string> refusal;
   for (std::uint32_t copy = 0; copy < store_.copies; ++copy) {
-    std::optional<std::string> refusal =
+    if (node && store_.copies > 1 && node->number / nodes != copy) continue;
+    refusal =
         fmt::format(R"({} has no node in "{}" at that time (name a place where it has one))",
-                    name_of_copy(store_.name, store_.copies, copy), *place);
+                    is_site ? name_of_copy(store_.name, store_.copies, copy) : store_.name, *place);
     for (std::uint32_t number = 0; number < members; ++number) {
       if (std::ranges::count(hosts, store_.hosts[copy * nodes + number]) == 0) continue;
       std::optional<std::string> own;
@@ -105,11 +117,11 @@ std::optional<StoreOrder> StoreOrders::read_leader(const Located& value) {
       order.may_lead[copy * nodes + number] = !own;
       if (refusal) refusal = own;
     }
-    if (!refusal) continue;
-    reading_.problem(value.pointer, *refusal);
-    return std::nullopt;
+    if (refusal && is_site) break;
   }
-  return order;
+  if (!refusal || (!is_site && std::ranges::count(order.may_lead, true) > 0)) return order;
+  reading_.problem(value.pointer, *refusal);
+  return std::nullopt;
 }
 
 }  // namespace faultline

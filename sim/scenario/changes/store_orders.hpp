@@ -38,7 +38,7 @@ class StoreOrders {
   const ServiceSettings& store_;
   std::size_t replicas_;
   std::size_t hosts_;
-  bool has_grown_ = false;
+  bool has_new_nodes_ = false;
 };
 
 }  // namespace faultline

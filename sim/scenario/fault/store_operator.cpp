@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <span>
 #include <tuple>
 #include <utility>
 
@@ -55,7 +56,13 @@ void StoreOperator::resize(const StoreOrder& order) {
   ReplicaPlan plan(service_, std::move(leaders));
   const bool of_hosts = order.kind == StoreOperation::Kind::hosts;
   StoreOperation operation{order.kind};
-  operation.before = of_hosts ? plan.hosts().size() : plan.members(0).size();
+  std::set<HostId> serving;
+  for (const Group& group : std::span(groups_).first(of_hosts ? groups_.size() : 1)) {
+    for (const std::uint32_t number : plan.members(group.copy)) {
+      if (service_.view(group.copy).roster.serves(number)) serving.insert(host(group, number));
+    }
+  }
+  operation.before = serving.size();
   operation.after = order.size;
   if (of_hosts) {
     plan.set_hosts(order.size);
@@ -85,7 +92,8 @@ void StoreOperator::move_leaders(const StoreOrder& order) {
     for (std::uint32_t number = 0; number < service_.view().nodes.size(); ++number) {
       if (order.may_lead[node(group, number)]) group.successors.insert(number);
     }
-    group.is_ordered = true;
+    group.is_ordered = !group.successors.empty();
+    group.is_promoting = false;
     group.predecessor.reset();
   }
   begin(moving_, {.kind = order.kind, .place = order.place});
@@ -121,6 +129,8 @@ void StoreOperator::pursue_leader(Group& group) {
                     : is_begun  ? roster.leader
                                 : best_of(group, group.successors);
   if (next && std::exchange(roster.leader, next) != next) service_.reconfigure(group.copy);
+  if (has_arrived && std::exchange(group.is_promoting, false) && moving_)
+    operations_[*moving_].promoted = roster.has_promoted = true;
   // The balancing of hosts does not wait for a member that is down.
   if (has_arrived || (!next && !group.is_ordered && !group.members)) {
     group.successors.clear();
@@ -134,6 +144,7 @@ void StoreOperator::pursue_leader(Group& group) {
   if (leader && are_connected(group, *leader, *next)) {
     if (group.is_ordered && !group.predecessor && moving_) ++operations_[*moving_].switchovers;
     group.predecessor = leader;
+    group.is_promoting = false;
     group.led_at = now();
     return running(group, *leader)->hand_over_to(*next);
   }
@@ -143,10 +154,9 @@ void StoreOperator::pursue_leader(Group& group) {
   if (!group.is_ordered || !moving_ || successor.leading_term() ||
       (is_handing_over && now() < group.led_at + switchover_timeout))
     return;
-  const bool is_promoted = successor.promote();
-  if (is_handing_over) return;
-  (is_promoted ? operations_[*moving_].promoted : operations_[*moving_].needed_majority) = true;
-  roster.has_promoted |= is_promoted;
+  const bool is_accepted = successor.promote();
+  group.is_promoting = is_accepted && !is_handing_over;
+  operations_[*moving_].needed_majority |= !is_accepted && !is_handing_over;
 }
 
 /// One node changes at a time. Nodes that are down leave first, since a larger group needs a larger

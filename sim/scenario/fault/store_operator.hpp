@@ -33,6 +33,7 @@ class StoreOperator {
     std::optional<std::set<std::uint32_t>> members{};
     std::set<std::uint32_t> successors{};  ///< One of these is to lead.
     bool is_ordered = false;               ///< An order named them, and not the balancing of hosts.
+    bool is_promoting = false;
     std::optional<std::uint32_t> predecessor{};  ///< It was told to hand over.
     Time led_at{};                               ///< The successor last reached a leader then.
     Time leaving_since{};

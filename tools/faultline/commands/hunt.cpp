@@ -194,15 +194,16 @@ void add_hunt_options(CLI::App& command, HuntCommandOptions& options) {
                   "store's name)")
       ->each([&options](const std::string&) { options.seeds_given = true; });
   command.add_option("--seed", options.first_seed, "the first seed")->capture_default_str();
-  complete_with(command
-                    .add_option("--faults", options.hazards,
-                                "the kinds of faults to inject: crash, partition, pause, loss, "
-                                "power_loss, restart, delay, duplicate, retry (by default those "
-                                "that the settings claim to survive), clock, lost_disk")
-                    ->type_name("KIND,...")
-                    ->delimiter(',')
-                    ->allow_extra_args(false),
-                hazard_names());
+  complete_with(
+      command
+          .add_option("--faults", options.hazards,
+                      "the kinds of faults to inject: crash, partition, pause, loss, "
+                      "power_loss, restart, delay, duplicate, retry, operation (by default those "
+                      "that the settings claim to survive), clock, lost_disk")
+          ->type_name("KIND,...")
+          ->delimiter(',')
+          ->allow_extra_args(false),
+      hazard_names());
   command.add_option("-j,--jobs", options.jobs, "parallel runs")->capture_default_str();
   command
       .add_option("--max-shrink-runs,--shrinking", options.shrinking,

@@ -60,6 +60,7 @@ Keys service_keys(const Model& model, const Json& service = {}) {
   for (const char* key : {"replicas", "replication_factor", "nodes"}) {
     if (model.keeps_data() && keys.contains(key)) keys.insert({{"N", key}, {"RF", key}});
   }
+  if (implements(model, Operable::interface_name)) keys.emplace("startup_time", "startup_time");
   if (model.consumes()) keys.emplace("consumers", "nodes");
   // Its shards are behind a router that is a service with settings of its own.
   if (member_at(service, {"copies"}) > 1 && !service.contains("shards")) {

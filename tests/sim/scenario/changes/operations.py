@@ -9,7 +9,7 @@ import unittest
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[3] / "support"))
-from program import ProgramCase, call, output, sample, unwrapped  # noqa: E402
+from program import ProgramCase, call, output, unwrapped  # noqa: E402
 
 
 class Run:
@@ -103,7 +103,7 @@ class Leaving(ProgramCase):
                 self.assertEqual(run.hosts_at_work(), ["db/0", "db/1"])
 
     def test_a_leader_hands_over_before_it_leaves(self):
-        for store in sample(["etcd", "mysql:lag=500ms", "mongodb", "redis:lag=500ms", "postgres"], 2):
+        for store in "etcd", "mysql:lag=500ms", "mongodb", "redis:lag=500ms", "postgres":
             with self.subTest(store):
                 run = Run(f"{store} --change leader=db/2@2s --change nodes=2@12s")
                 self.assertEqual((run.store["leader_changes"], run.lost), (2, 0))
@@ -125,6 +125,7 @@ class Leaving(ProgramCase):
                 run = Run(f"{store}:data_size=1TB --change nodes=4@2s --change nodes=2@10s")
                 self.assertEqual((run.resizes[0]["to"], run.resizes[0]["superseded"]), (None, 10))
                 self.assertLess(length(run.resizes[1]), 3)
+                self.assertEqual(run.resizes[1]["before"]["size"], 3)
 
     def test_a_copy_begins_again_when_its_donor_dies(self):
         """The copy of 5 s begins at 2 s, and again after an election at 5 s to 7 s."""
@@ -162,7 +163,7 @@ class Leaders(ProgramCase):
         self.assertAlmostEqual(run.outage, 6, delta=0.5)
         self.assertEqual([(each["promoted"], each["switchovers"]) for each in run.moves],
                          [(True, 0), (False, 1)])
-        self.assertEqual(run.result["checks"]["db"]["convergence"]["verdict"], "valid")
+        self.assertEqual(run.result["checks"]["convergence"]["verdict"], "valid")
 
     def test_a_promotion_in_a_partition_splits_the_brain(self):
         """The old primary takes its region's 25 writes/s for the 12 s of the partition."""
@@ -170,11 +171,21 @@ class Leaders(ProgramCase):
                   "--change leader=us-west-2@8s")
         self.assertAlmostEqual(run.lost, 300, delta=60)
 
+    def test_patroni_does_not_promote_a_standby_that_lacks_synchronous_writes(self):
+        run = Run("postgres:synchronous --partition db/2@5s+5s --crash db/0@9s+100s "
+                  "--change leader=db/2@11s", "70s")
+        self.assertEqual((run.lost, run.moves[0]["promoted"]), (0, False))
+
+    def test_one_shard_can_switch_over_alone(self):
+        run = Run("mongodb --shards 2 --change leader=db.1/2@5s")
+        self.assertEqual((run.moves[0]["switchovers"], run.store["leader_changes"]), (1, 1))
+
     def test_a_store_that_needs_a_majority_promotes_nobody(self):
         for store in "etcd", "mongodb":
             with self.subTest(store):
-                run = Run(f"{store} --crash db/0@5s+60s --crash db/1@5s+60s --change leader=db/2@8s")
-                self.assertEqual((run.moves[0]["to"], run.moves[0]["needed_majority"]), (None, True))
+                run = Run(f"{store} --crash 2@5s+60s --change leader=db/2@8s")
+                self.assertIsNone(run.moves[0]["to"])
+                self.assertTrue(run.moves[0]["needed_majority"])
                 self.assertGreater(run.outage, 24)
 
 
@@ -188,6 +199,7 @@ class Elsewhere(ProgramCase):
                 ("mongodb:witnesses=db/2 --change leader=db/2", "a witness has no data"),
                 ("etcd:non_voting=db/2 --change leader=db/2", "a learner cannot lead"),
                 ("postgres --change leader=db/3@5s --change nodes=4@9s", "no node in"),
+                ("postgres --change nodes=2@5s --change leader=db/2@9s", "no node in"),
                 ("postgres:acks=2 --change nodes=2", "there are 1 followers"),
                 ("cockroachdb --change nodes=2", "do not fit on 2 hosts"),
                 ("cockroachdb --change nodes=5 --change shards=40", "cannot change together"),
@@ -197,11 +209,12 @@ class Elsewhere(ProgramCase):
                 self.assertIn(reason, unwrapped(output("run", *line.split(), status=2)))
 
     def test_a_stored_result_is_reproduced(self):
-        for number, line in enumerate(("mongodb --change nodes=5@2s", "cockroachdb --change nodes=4@2s",
-                                       "etcd --nodes 5 --change nodes=4@2s --change leader=db/1@4s")):
+        for line in ("mongodb --change nodes=5@2s", "cockroachdb --change nodes=4@2s",
+                     "etcd --nodes 5 --change nodes=4@2s --change leader=db/1@4s"):
             with self.subTest(line):
-                call("run", *line.split(), "--load", "20/s", "--duration", "8s", "--out", f"o{number}")
-                call("reproduce", f"o{number}")
+                store, *words = line.split()
+                call("run", store, *words, "--load", "20/s", "--duration", "8s", "--out", store)
+                call("reproduce", store)
 
     def test_an_application_keeps_its_store_through_operations(self):
         run = Run("app+pgbouncer+postgres:data_size=1MB --change db.nodes=4@2s "
