@@ -51,6 +51,7 @@ Json service_in_diagram(const Scenario& scenario, const ServiceSettings& service
                              {"host", host.name},
                              {"region", region},
                              {"zone", zone == region ? Json() : Json(zone)}});
+    if (i % service.nodes_each() >= service.members_each()) json["nodes"].back()["spare"] = true;
   }
   return json;
 }

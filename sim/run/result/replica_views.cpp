@@ -42,6 +42,7 @@ Json replica_sample_json(const Service& service, std::size_t number) {
 
 std::string_view role_of_node(const Service& service, std::size_t number) {
   const Node* const node = service.node(number);
+  if (service.state_of(number) == MemberState::absent) return "absent";
   if (node == nullptr || !service.up(number)) return "down";
   if (service.endpoint(number).paused()) return "paused";
   return service.has_gauges() && node->gauges().leads ? "leader" : "up";

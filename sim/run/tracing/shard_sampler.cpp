@@ -103,16 +103,18 @@ std::string ShardSampler::state_of(std::uint32_t shard) {
   if (lost_shards_.contains(shard)) return "lost";
   const std::size_t size = service_.size() / requests_.size();
   std::size_t running = 0;
+  bool is_degraded = false;
   bool has_leader = false;
   for (std::size_t node = shard * size; node < (shard + 1) * size; ++node) {
     const std::string_view role = role_of_node(service_, node);
     has_leader |= role == "leader";
     if (role == "leader" || role == "up") ++running;
+    is_degraded |= role == "down" || role == "paused";
   }
   if (has_leader) had_leader_[shard] = true;
   if (running == 0) return "down";
   if (has_groups_ && had_leader_[shard] && !has_leader) return "no leader";
-  return running < size ? "degraded" : "up";
+  return is_degraded ? "degraded" : "up";
 }
 
 Json ShardSampler::map_json() const {

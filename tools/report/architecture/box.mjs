@@ -63,17 +63,21 @@ function heading(markup, box) {
  *   string}
  */
 function square(markup, box, cell, x, y, size) {
-  /** @param {View} view */
-  const conditionIn = ({conditions}) =>
-    conditions.size === 0 ? undefined : cell.map(({name}) => conditions.get(name)).find(Boolean);
+  /** A square of several nodes is gone only when all of them are. @param {View} view */
+  const conditionIn = ({conditions}) => {
+    const all = conditions.size === 0 ? [] : cell.map(({name}) => conditions.get(name));
+    const present = all.filter((each) => each !== 'absent' && each !== 'removed');
+    return (present.length > 0 ? present : all).find(Boolean);
+  };
   /** @param {View} view */
   const roleIn = (view) => {
-    if (conditionIn(view) === 'down') return ' down';
+    if (/down|joining|removed/.test(`${conditionIn(view)}`)) return ` ${conditionIn(view)}`;
     if (hasCrowns(box) && view.leaders.has(cell[0].name)) return ' leader';
     return view.elections?.leaderless.has(cell[0].name) ? ' leaderless' : '';
   };
   /** @param {View} view */
   const classIn = (view) => {
+    if (/joining|removed/.test(roleIn(view))) return `node${roleIn(view)}`;
     const load = view.loads.get(box.name);
     const heat =
       load && markup.showsLoad
@@ -91,10 +95,11 @@ function square(markup, box, cell, x, y, size) {
   const centre = `M${x + size / 2} ${y + size / 2}`;
   const shape = {class: classIn, x, y, width: size, height: size, rx: box.dense ? '' : 4};
   const mark = markup.element('path', {
-    class: (view) => (conditionIn(view) && /u[34]/.test(classIn(view)) ? 'mark on' : 'mark'),
+    class: (view) => (conditionIn(view) && /u[34]|joining/.test(classIn(view)) ? 'mark on' : 'mark'),
     d: (view) => {
       const condition = conditionIn(view);
-      if (!condition) return '';
+      if (!condition || condition === 'absent' || condition === 'removed') return '';
+      if (box.dense && condition === 'joining') return '';
       return centre + (box.dense && condition === 'down' ? 'm-2-2 4 4m0-4-4 4' : marks[condition]);
     },
   });
@@ -103,7 +108,7 @@ function square(markup, box, cell, x, y, size) {
     d: (view) => (roleIn(view) === ' leader' ? centre + marks.leader : ''),
   });
   const shard = first.name.slice(box.name.length).match(/^\.(\d+)\//)?.[1];
-  const index = markup.isScene && !box.dense ? (shard ?? String(box.nodes.indexOf(first))) : '';
+  const index = markup.isScene && !box.dense ? (shard ?? first.name.match(/\/(\d+)$/)?.[1] ?? String(box.nodes.indexOf(first))) : '';
   const number = markup.element('text', {
     class: 'index mid',
     x: x + size / 2,
@@ -112,11 +117,13 @@ function square(markup, box, cell, x, y, size) {
   });
   // Tab stops once in each row of a heat strip.
   const focusable = !box.dense || box.rows.some(({clusters}) => clusters[0][0] === cell);
-  return markup.clickable(
+  const drawn = markup.clickable(
     {kind: 'node', name: first.name, service: box.name},
     focusable ? (view) => `node ${first.name}${roleIn(view).replace(' ', ', ')}` : '',
     markup.element('rect', shape, title) + number + mark + crown,
   );
+  if (!markup.isLive && !cell.every(({spare}) => spare)) return drawn;
+  return markup.element('g', {display: when((view) => conditionIn(view) !== 'absent')}, drawn);
 }
 
 /** @type {(markup: Markup, box: ServiceBox) => Line[]} */

@@ -54,7 +54,7 @@ const faultOn = (view, {from, to}) => between(view.splits, from.hosts, to.hosts)
  */
 function failingShare(view, {from, to}) {
   if (from.kind === 'service') {
-    return Number(to.nodes.every(({name}) => view.conditions.get(name) === 'down'));
+    return Number(to.nodes.every(({name}) => /down|absent|removed/.test(`${view.conditions.get(name)}`)));
   }
   const known = from.workloads.flatMap((name) => view.availability(name, null) ?? []);
   return known.reduce((sum, share) => sum + (1 - share) / known.length, 0);

@@ -53,18 +53,19 @@ function legend(markup, picture) {
     );
     return {...swatch, width: swatch.width - (isLast ? 0 : 8)};
   });
-  const node = item('node', 18, (x, y) =>
-    markup.element('rect', {class: 'node u1', x, y: y - 6, width: 12, height: 12, rx: 3}),
+  const node = (/** @type {string} */ text, style = text) => item(text, 18, (x, y) =>
+    markup.element('rect', {class: `node ${style}`, x, y: y - 6, width: 12, height: 12, rx: 3}),
   );
   const has = (/** @type {string} */ kind) =>
     markup.views.some((view) => [...view.conditions.values()].some((each) => each === kind));
   return [
     ...(markup.showsLoad
       ? [{...item('node utilisation', 0, () => ''), width: 92}, ...swatches]
-      : [node]),
+      : [node('node', 'u1')]),
     ...(markup.isScene ? [dot('requests', 'dot'), dot('failing', 'dot failing')] : []),
     ...(shown.includes(marks.leader) ? [mark('leader', 'crown', marks.leader, 11)] : []),
     ...(has('down') ? [mark('down', 'mark', marks.down)] : []),
+    ...['joining', 'removed'].filter((kind) => shown.includes(`node ${kind}`)).map((kind) => node(kind)),
     ...(has('paused') ? [mark('paused', 'mark', marks.paused)] : []),
     ...(has('impaired') ? [mark('impaired', 'mark', marks.impaired)] : []),
     ...(shown.includes('call quiet') ? [mark('no requests', 'call quiet', 'm-8 0h17')] : []),

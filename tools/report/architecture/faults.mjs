@@ -13,7 +13,7 @@ import {groupBy} from '../lists.mjs';
  *   The sides of a partition or the ends of a degraded link, by host. The weak maps are caches.
  * @typedef {{label: string, kind: string, what: string, from: number, to: number, nodes: string[],
  *   struck: string[], split: Split | null, oneWay: boolean}} Fault
- * @typedef {'down' | 'paused' | 'impaired'} Condition
+ * @typedef {'down' | 'paused' | 'impaired' | 'absent' | 'joining' | 'removed'} Condition
  */
 
 const crashKinds = new Set(['crash', 'random_crashes', 'region_outage']);

@@ -54,7 +54,7 @@ export function viewOfFrames(architecture, graph, frames, known, hidden = []) {
       if (leaders.delete(node) || role === 'leader') changes.push({node, at});
       conditions.delete(node);
       if (role === 'leader') leaders.add(node);
-      else if (role === 'down' || role === 'paused') conditions.set(node, role);
+      else if (role === 'down' || role === 'paused' || role === 'absent') conditions.set(node, role);
     }
   }
   /** @type {View} */

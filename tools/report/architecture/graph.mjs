@@ -4,7 +4,7 @@ import {distinct, groupBy} from '../lists.mjs';
 import {counted} from '../words.mjs';
 
 /**
- * @typedef {{name: string, host: string, region: string, zone: string | null}} Node
+ * @typedef {{name: string, host: string, region: string, zone: string | null, spare?: true}} Node
  * @typedef {{model: string, preset: string | null, upstream: string[], groups: number,
  *   nodes: Node[], consumes?: string}} Service
  * @typedef {{target: string, regions: string[], rate: number | null}} Workload
@@ -64,10 +64,12 @@ function byPlace(nodes, oneRegion) {
   return regions.size <= maxRows ? [...regions] : [[counted(regions.size, 'region'), nodes]];
 }
 
-/** @type {(name: string, service: Service, oneRegion: boolean) => ServiceBox} */
-function serviceBox(name, {model, preset, groups, nodes}, oneRegion) {
-  const replicas = nodes.length / groups;
-  const shardOf = new Map(nodes.map((node, i) => [node, Math.floor(i / replicas)]));
+/** @type {(name: string, service: Service, oneRegion: boolean, measured: any) => ServiceBox} */
+function serviceBox(name, {model, preset, groups, nodes: all}, oneRegion, measured) {
+  const used = new Set(measured?.membership?.map((/** @type {{node: string}} */ {node}) => node));
+  const nodes = all.filter((node) => !node.spare || used.has(node.name));
+  const replicas = all.filter(({spare}) => !spare).length / groups;
+  const shardOf = new Map(all.map((node, i) => [node, Math.floor((i * groups) / all.length)]));
   const sharesHosts = new Set(nodes.map(({host}) => host)).size < nodes.length;
   const places = byPlace(nodes, oneRegion);
   const dense = nodes.length > maxNodes || places.some(([, row]) => row.length > maxNodesInRow);
@@ -98,7 +100,7 @@ function serviceBox(name, {model, preset, groups, nodes}, oneRegion) {
         ? `${counted(groups, 'shard')}${replicas > 1 ? ` × ${replicas}` : ''}`
         : counted(nodes.length, 'node'),
     dense,
-    replicated: replicas > 1,
+    replicated: nodes.length > groups,
     hosts: hostsOf(nodes),
     nodes,
     rows: places.map(([label, members]) => ({
@@ -154,9 +156,10 @@ function clientBox(workloads, oneRegion, labels) {
  * @param {(caller: Box) => string[]} [alsoCalls]  The services that a run saw a box call. Callers
  *   of a DNS name or a registry only look up addresses there, and call the service behind it.
  * @param {Record<string, string>} [labels]  What to call workloads instead of their names.
+ * @param {any} [result]  A spare node is drawn only if it joins in this run.
  * @returns {Graph}
  */
-export function graphOf(architecture, alsoCalls = () => [], labels = {}) {
+export function graphOf(architecture, alsoCalls = () => [], labels = {}, result = null) {
   const services = Object.entries(architecture.services);
   const workloads = Object.entries(architecture.workloads);
   const regions = new Set([
@@ -164,7 +167,7 @@ export function graphOf(architecture, alsoCalls = () => [], labels = {}) {
     ...workloads.flatMap(([, workload]) => workload.regions),
   ]);
   const oneRegion = regions.size === 1;
-  const boxes = new Map(services.map(([name, each]) => [name, serviceBox(name, each, oneRegion)]));
+  const boxes = new Map(services.map(([name, each]) => [name, serviceBox(name, each, oneRegion, result?.services[name])]));
   const boxOf = (/** @type {string} */ name) => /** @type {ServiceBox} */ (boxes.get(name));
   const callers = [
     ...[...groupBy(workloads, ([, {target}]) => target)].map(([target, members]) => ({

@@ -39,7 +39,7 @@ const replayScript = () =>
 /** @type {(run: import('./views.mjs').Run, architecture: Architecture) => Views} */
 function viewsOf(run, architecture) {
   checkArchitecture(architecture, run);
-  return new Views(run, architecture, graphOf(architecture, calleesIn(run.result)));
+  return new Views(run, architecture, graphOf(architecture, calleesIn(run.result), {}, run.result));
 }
 
 /** @type {(name: string, graph: Graph, view: import('./views.mjs').View) => string} */

@@ -133,8 +133,8 @@ class LiveDiagram {
     const design = shapeOf(architecture);
     if (!result && this.#shape.startsWith(design)) return;
     const {labels} = this.#excerpt;
-    const graph = graphOf(architecture, result ? calleesIn(result) : undefined, labels);
-    const shape = design + graph.calls.map(({from, to}) => `${from.name}>${to.name}`);
+    const graph = graphOf(architecture, result ? calleesIn(result) : undefined, labels, result);
+    const shape = design + graph.calls.map(({from, to}) => `${from.name}>${to.name}${to.nodes.map(({name}) => name)}`);
     if (shape !== this.#shape) [this.#graph, this.#shape] = [graph, shape];
   }
 
@@ -172,7 +172,7 @@ class LiveDiagram {
 /** @type {(run: Run | null, excerpt: Excerpt, frame: import('./layout.mjs').Size) => boolean} */
 export function fitsIn(run, {hidden, labels}, frame) {
   if (!run?.architecture) return false;
-  const graph = graphOf(run.architecture, run.result ? calleesIn(run.result) : undefined, labels);
+  const graph = graphOf(run.architecture, run.result ? calleesIn(run.result) : undefined, labels, run.result);
   const markup = new LiveMarkup(planOf(run.architecture));
   return diagram(markup, without(graph, hidden), {name: '', caption: false})(frame).zoom >= 1;
 }

@@ -53,6 +53,7 @@ const colourRules = (c) => [
   ['.icon', `stroke:${c.dim}`],
   ['.node', `stroke:${c.line}`],
   ...c.heat.map((fill, i) => /** @type {[string, string]} */ ([`.u${i}`, `fill:${fill}`])),
+  ['.joining', `fill:${c.good}88;stroke:${c.good}`],
   ['.crown', `fill:${c.gold};stroke:#5c4400`],
   ['.bad', `fill:${c.bad}`],
   ['.tag', `fill:${c.paper}`],
@@ -74,6 +75,7 @@ const shapeRules = [
   ['.clients', 'stroke-dasharray:4 2'],
   ['.call', 'fill:none'],
   ['.rate', 'paint-order:stroke;stroke-width:3;stroke-linejoin:round'],
+  ['.removed', 'fill:none;stroke-dasharray:2 2'],
   ['.quiet', 'stroke-dasharray:2 3'],
   ['.icon', 'fill:none;stroke-width:1.3;stroke-linejoin:round'],
   ['.crown', 'stroke-width:.8'],
@@ -154,6 +156,7 @@ export const marks = {
   leader: 'm-5-6-1-6 3 2 3-3 3 3 3-2-1 6z',
   down: 'm-5-5 10 10m0-10-10 10',
   paused: 'm-2.5-4v8m5-8v8',
+  joining: 'm0-4v8m-3.5-3.5 3.5 3.5 3.5-3.5',
   impaired: 'm0-5v6m0 4v.1',
 };
 

@@ -150,6 +150,8 @@ export function momentText(view, {boxes}, faults, elections, leadersLost) {
   const vacant = [...(view.elections?.news ?? [])].flatMap(([name, news]) =>
     news === 'no leader' && isDrawn(name) ? name : [],
   );
+  const joining = boxes.flatMap((box) => (box.kind === 'service' ? box.nodes : []))
+    .flatMap(({name}) => (view.conditions.get(name) === 'joining' ? name : []));
   const saturated = [...view.loads]
     .filter(([name, {tag}]) => tag !== '' && isDrawn(name))
     .map(([name, {resource}]) => `${name} (${resource})`);
@@ -167,6 +169,7 @@ export function momentText(view, {boxes}, faults, elections, leadersLost) {
   return [
     faults.length > 0 ? faultsAndChanges('Fault', faults, 2) : 'No fault',
     some(changes, 2),
+    joining.length > 0 ? `Copying data to ${some(joining, 2)}` : '',
     vacant.length > 0 ? `No leader in ${some(vacant, 2)}` : '',
     leadersLost ? 'Leaders are unknown: the list of events has ended' : '',
     saturated.length > 0 ? `Saturated: ${some(saturated, 2)}` : '',

@@ -15,6 +15,7 @@ import {headlineWith, metricText} from '../services.mjs';
 import {electionsAt, partitionElections} from './elections.mjs';
 import {conditionsOf, faultsOf, worstOfEachKind} from './faults.mjs';
 import {connectedParts, without} from './graph.mjs';
+import {staysOf, withMembership} from './membership.mjs';
 import {outageAt, outageBounds} from './outages.mjs';
 import {faultsText, faultText, isPlanned, momentText, phaseText} from './text.mjs';
 
@@ -121,6 +122,7 @@ export class Views {
     this.duration = architecture.duration;
     const nodes = Object.values(architecture.services).flatMap((service) => service.nodes);
     this.faults = faultsOf(result, nodes);
+    this.stays = staysOf(result);
     /** @type {Phase[]} */
     this.phases = result.phases;
     /** @type {Event[]} */
@@ -197,7 +199,7 @@ export class Views {
       p99: (workload) => result.workloads[workload].phases.all?.latency?.p99 ?? null,
       outage: (workload) => this.facts?.workloads?.[workload]?.outage.length || null,
       leaders: this.#leadersAfter(elections.filter(({at}) => at < (firstFault || this.duration))),
-      conditions: conditionsOf(marked),
+      conditions: withMembership(conditionsOf(marked), this.stays, this.duration),
       splits: marked.flatMap(({split}) => split ?? []),
       text: [faultsText(faults, marked), phaseText(phase, result, limitsOf(result, phase))]
         .filter(Boolean)
@@ -211,6 +213,7 @@ export class Views {
       ...[0, ...this.times],
       ...this.faults.flatMap(({from, to}) => [from, to]),
       ...this.elections.map(({at}) => at),
+      ...this.stays.flatMap(({from, ready, to}) => [from, ready, to]),
       ...outageBounds(this),
     ];
     const times = distinct(changes.filter((time) => time < this.duration)).sort((a, b) => a - b);
@@ -257,7 +260,7 @@ export class Views {
       },
       leaders,
       elections: electionsAt(this.architecture, past, leaders, time),
-      conditions: conditionsOf(faults),
+      conditions: withMembership(conditionsOf(faults), this.stays, time),
       splits: faults.flatMap(({split}) => split ?? []),
       text: '',
     };

@@ -4,7 +4,8 @@ import {inEffect} from './scene.mjs';
 /** @typedef {import('./scene.mjs').Json} Json */
 
 /** @type {(node: Json, time: number) => boolean} true unless the key moves */
-export const ownsKey = ({ownership = []}, time) => inEffect(ownership, time)?.owns ?? true;
+export const ownsKey = ({ownership = [], conditions = []}, time) =>
+  inEffect(conditions, time)?.role !== 'absent' && (inEffect(ownership, time)?.owns ?? true);
 
 /** @type {(node: Json, time: number) => boolean} */
 export const leadsAt = ({conditions = []}, time) => inEffect(conditions, time)?.role === 'leader';

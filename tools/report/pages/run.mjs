@@ -65,9 +65,9 @@ function factsOfConvergence({after, diverged_keys_at_end: atEnd}) {
   });
 }
 
-/** "3 nodes", or "8 shards of 3 nodes". */
-function deployed({nodes, copies = 1}) {
-  const each = counted(nodes.length / copies, 'node');
+/** "3 nodes", or "8 shards of 3 nodes". Where members change, these are the first ones. */
+function deployed({nodes, copies = 1, members = nodes.length / copies}) {
+  const each = counted(members, 'node');
   return copies === 1 ? each : `${count(copies)} shards of ${each}`;
 }
 

@@ -50,23 +50,22 @@ function joinBehind(router, {service, names}, at) {
 }
 
 /**
- * Later changes of the store's size grow too, or they would remove the new shard again.
- * @type {(store: Json, at: string) => Edits}
+ * Changes a store's size by `step`. Later sizes change too, or they would undo the step.
+ * @type {(pointer: string, initial: number, step: number, at: string) => Edits}
  */
-function join({service, unit, names, reshardings}, at) {
-  const pointer = `/services/${service}/${unit}s`;
+export function resize(pointer, initial, step, at) {
   /** @type {Json[]} */
   const changes = state.scenario.value.changes ?? [];
   const delayOf = (/** @type {Json} */ change) => secondsOf(change.at, 0) - secondsOf(at, 0);
   const own = changes.filter(({set}) => set?.[pointer]).sort((a, b) => delayOf(a) - delayOf(b));
   const earlier = own.findLast((each) => delayOf(each) < 0);
-  const size = earlier?.set[pointer] ?? reshardings[0]?.before ?? names.length;
+  const size = earlier?.set[pointer] ?? initial;
   /** @type {Edits} */
   const edits = own
     .filter((each) => delayOf(each) >= 0)
-    .map((each) => [['changes', changes.indexOf(each), 'set', pointer], each.set[pointer] + 1]);
+    .map((each) => [['changes', changes.indexOf(each), 'set', pointer], each.set[pointer] + step]);
   if (own.some((each) => delayOf(each) === 0)) return edits;
-  return [...edits, [['changes', -1], {at, set: {[pointer]: size + 1}}]];
+  return [...edits, [['changes', -1], {at, set: {[pointer]: size + step}}]];
 }
 
 /** @param {Lane} lane @returns {Promise<void>} resolved when it has no run in progress */
@@ -97,7 +96,8 @@ async function addShard(run, store, lane) {
   const {duration, engine} = run.result;
   const router = store.unit === 'shard' ? routerOf(run, store.service) : undefined;
   const at = timeText(state.time.value);
-  const edits = router ? joinBehind(router, store, at) : join(store, at);
+  const [pointer, size] = [`/services/${store.service}/${store.unit}s`, store.reshardings[0]?.before];
+  const edits = router ? joinBehind(router, store, at) : resize(pointer, size ?? store.names.length, 1, at);
   let end = secondsOf(at, 0) < duration ? duration : Math.ceil(1.5 * duration);
   if (end > duration) edits.push([['duration'], `${end}s`]);
   if (!state.editAll(edits)) return;

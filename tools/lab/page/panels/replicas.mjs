@@ -111,7 +111,8 @@ function Stepper({nodes, messages, focus, lost}) {
   };
   const states = nodes
     .filter(({node}) => groupOf(node) === group)
-    .map((each) => ({node: each.node, ...each.samples[step]}));
+    .map((each) => ({node: each.node, ...each.samples[step]}))
+    .filter(({role}) => role !== 'absent');
   return html`<div class="sheet-controls">
       ${groups.length > 1 &&
       html`<select aria-label="Replica group" value=${group}

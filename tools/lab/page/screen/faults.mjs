@@ -37,7 +37,7 @@ export function timeText(seconds) {
 }
 
 /** The playhead, if that leaves some of the run before and after it. */
-function strikeTime() {
+export function strikeTime() {
   const warmup = lastResult.value?.result.warmup ?? 0;
   const measured = duration.value - warmup;
   if (time.value > warmup + 0.9 * measured) return warmup + measured / 3;
@@ -72,14 +72,14 @@ function detectionTime({crash, partition}) {
  * @param {{share?: number, timer?: number, at?: number}} timing  They last for a `share` of the
  *   run, and outlast a `timer`.
  * @param {(at: number, length: number) => object[]} entries
+ * @param {Parameters<typeof editAll>[0]} [others]  These edits belong to the same step of undo.
  */
-export async function strike(list, {share = 0, timer = 0, at = strikeTime()}, entries) {
+export async function strike(list, {share = 0, timer = 0, at = strikeTime()}, entries, others = []) {
   const needed = Math.max(1, 1.5 * timer);
   const [length, margin] = [Math.max(needed, share * duration.value), Math.min(needed, 5)];
   const fits = at + length + margin <= duration.value;
   if (!fits) at = Math.max(at, margin);
-  /** @type {Parameters<typeof editAll>[0]} */
-  const edits = entries(at, length).map((entry) => [[list, -1], entry]);
+  const edits = others.concat(entries(at, length).map((entry) => [[list, -1], entry]));
   const end = Math.ceil(at + length + margin);
   if (!(fits ? editAll(edits) : await editInLongerRun(edits, end))) return;
   player.duration = fits ? duration.value : end;

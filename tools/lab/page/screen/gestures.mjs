@@ -43,7 +43,7 @@ function sidesOf(parts, from, to) {
     const {name} = partAt(part);
     // A zone has a row in each service, and the one nearest to the line decides.
     const isNearest = Math.abs(across) < Math.abs(sides.get(name) ?? Infinity);
-    if (along >= 0 && along <= 1 && isNearest) sides.set(name, across);
+    if (width > 0 && along >= 0 && along <= 1 && isNearest) sides.set(name, across);
   }
   return [1, -1].map((sign) => [...sides.keys()].filter((name) => sign * sides.get(name) > 0));
 }

@@ -19,6 +19,7 @@ import {
 } from '../state.mjs';
 import {faultActions} from './faults.mjs';
 import {Incidents} from './incidents.mjs';
+import {Operations} from './operations.mjs';
 import {bars} from './timeline.mjs';
 
 /** @type {Record<string, any>} */
@@ -61,6 +62,7 @@ function Selected({chosen}) {
         ([label, {title, run}]) =>
           html`<button class="danger" title=${title} onClick=${run}>${label}</button>`,
       )}
+      ${service && html`<${Operations} service=${service} node=${kind === 'node' && name} />`}
       ${
         (kind === 'call' || kind === 'workload') &&
         opener('Trace a request', {kind: 'request', from: from ?? name, to})

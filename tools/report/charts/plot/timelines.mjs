@@ -26,6 +26,7 @@ const roleColours = {
   up: '#cfe3f2',
   paused: purple,
   down: '#555555',
+  absent: '#f2f2f2',
 };
 
 /** In the whole chart. An SVG file takes about 160 bytes for each. */
