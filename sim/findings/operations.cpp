@@ -39,6 +39,7 @@ struct Resized {
                              : "about " + wording::rounded(state.capacity, 2) + " requests/s";
     };
     const auto is_known = [](const auto& state) { return state.saturated || state.capacity > 0; };
+    if (move.unused) return "Clients sent the new nodes no requests, so they add no capacity.";
     if (!is_known(move.before) || !is_known(move.after)) return "";
     constexpr double noise = 1.15;
     const double ratio = move.after.capacity / move.before.capacity;
@@ -49,17 +50,16 @@ struct Resized {
   }
 
   Finding text() const {
+    if (move.after.size == move.before.size && !(move.copies > 0)) {
+      return {.harm = fmt::format("The service {} had {} at {:.4g} s, and none was replaced.",
+                                  service, wording::counted(move.after.size, "node"), move.from)};
+    }
     const std::string after = wording::counted(move.after.size, "node");
     const bool replaces = move.before.size == move.after.size;
     const std::string change = replaces
                                    ? "replace its dead nodes"
                                    : fmt::format("go from {:g} to {}", move.before.size, after);
     Finding found{.harm = "", .chart = "latency"};
-    if (replaces && !(move.copies > 0)) {
-      found.harm = fmt::format("The service {} already had {} at {:.4g} s, and none was replaced.",
-                               service, after, move.from);
-      return found;
-    }
     found.caveats = toll_text(move, is_lossless);
     if (move.to.known()) {
       found.time = {move.from, move.to};
@@ -67,6 +67,7 @@ struct Resized {
                                wording::duration(move.to - move.from), change);
       found.cause = copy_text();
       found.caveats += capacity_text();
+      if (!move.small_rack.empty()) found.caveats += wording::sentence(uneven_move_text(move));
       return found;
     }
     found.harm = fmt::format(
@@ -121,7 +122,8 @@ struct LeaderMoved {
 Findings findings_of_operations(const Summary& run) {
   Findings found;
   for (const summary::Sharding& store : run.diagnosis.sharding) {
-    const bool is_lossless = run.services[store.name].all().numbers("lost_writes") == 0;
+    const Service& service = run.services[store.name];
+    const bool is_lossless = service.all().numbers("lost_writes") == 0;
     for (const summary::Resharding& move : store.reshardings) {
       if (move.is_operated()) found.push_back(finding(Resized{store.name, move, is_lossless}));
     }

@@ -55,7 +55,7 @@ Finding full_copy_text(const summary::FullCopy& copy) {
       copy.length.known() ? "took " + wording::duration(copy.length)
                           : "did not finish within the run",
       copy.bytes > noticeable_bytes ? ", and shared the leader's host with requests" : "");
-  return {text + "Its size follows from the number of keys and the size of a row.", Tone::plain,
+  return {text + "Its size is data_size, or else that of the rows of the keys.", Tone::plain,
           "replication-lag"};
 }
 

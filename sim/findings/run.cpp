@@ -184,11 +184,16 @@ class RunFindings {
         std::ranges::count(std::span(found_).first(harms_told_), false, &Finding::is_detail));
     cold_sort(found_, {}, &Finding::is_detail);
     std::size_t length = 0;
+    std::size_t operations = 0;
     for (std::size_t i = 0; i < found_.size(); ++i) {
+      // The first two operations are what the user asked about, whatever else happened.
+      const bool is_operation = found_[i].id == "resize" || found_[i].id == "leader_move";
+      if (is_operation && ++operations <= 2) continue;
       length += found_[i].text().size();
       found_[i].is_detail = i > 0 && (found_[i].is_detail || i >= max_findings ||
                                       (i > 1 && i >= harms && length > max_length));
     }
+    cold_sort(found_, {}, &Finding::is_detail);
     for (const Finding& each : caveats_of_monitors(run_)) {
       const auto about = std::ranges::find_if(
           found_, [](const Finding& other) { return other.id == "episode" && !other.is_detail; });

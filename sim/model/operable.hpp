@@ -60,6 +60,8 @@ struct Operable {
   /// Orders the leaders of a group: of two that both claim to lead, the one with the higher term
   /// counts. A node that does not lead has none.
   virtual std::optional<std::uint64_t> leading_term() const = 0;
+  /// Whether this member may lead. A witness or a learner may not.
+  virtual bool is_eligible() const { return true; }
 
   // The operator calls these three at the leader.
   /// Returns whether the joining node has caught up, and may count as a member from now on.

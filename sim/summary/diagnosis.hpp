@@ -289,12 +289,13 @@ struct Resharding {
   std::string place;       ///< The leaders were to move here.
   Measured switchovers;
   bool promoted = false, needed_majority = false;
+  bool unused = false;  ///< The new nodes got no requests.
   bool is_operated() const { return unit != "shard" && unit != "node"; }
   /// The length of a move that outlasts the run is a projection.
   double length() const { return (to.known() ? to : would_end) - from; }
   FAULTLINE_FIELDS(unit, from, to, moved, interrupted, by_slot, before, during, after, progress,
                    would_end, chunk, ring_delay, small_rack, small_rack_share, copies, bytes,
-                   superseded, place, switchovers, promoted, needed_majority)
+                   superseded, place, switchovers, promoted, needed_majority, unused)
 };
 
 struct FanOut {

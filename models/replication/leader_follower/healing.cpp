@@ -217,8 +217,8 @@ void LeaderFollower::merge(Index common, const std::vector<Orphan>& orphans) {
 /// promises.
 Task<> LeaderFollower::recover() {
   recovery_.begin();
-  const std::size_t needed = group_.voters().size() - group_.voters().size() / 2;
   for (;;) {
+    const std::size_t needed = group_.voters().size() - group_.voters().size() / 2;
     auto answers = ask(group_.peers(), Recall{});
     const bool all = co_await answers.all(poll_timeout(context_, parameters_));
     Term newest = term();
@@ -230,8 +230,9 @@ Task<> LeaderFollower::recover() {
     leadership_.recall_term(newest);
     // An only leader must not use a term again that it has forgotten: it waits for all its
     // followers.
+    const bool is_only_leader = !parameters_.elects() && group_.appointment().leader == self();
     if (!parameters_.self_governed() ||
-        (parameters_.fenced() ? knowing >= needed : all || parameters_.elects()))
+        (parameters_.fenced() ? knowing >= needed : all || !is_only_leader))
       break;
     co_await sleep(parameters_.heartbeat);
   }

@@ -550,7 +550,7 @@ Gauges LeaderFollower::gauges() const {
   Gauges gauges;
   gauges.leads = leading();
   if (const LeaderFollower* ahead =
-          leading() || !group_.own().has_data
+          leading() || !group_.own().acknowledges()
               ? nullptr
               : lag_reference(leadership_.leader(), replay_.progress().last())) {
     const Index matching = log().common_with(ahead->log().epochs(), ahead->log().last());

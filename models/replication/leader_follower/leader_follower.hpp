@@ -203,6 +203,7 @@ class LeaderFollower : public LedNode<LeaderFollower>,
   std::optional<Term> leading_term() const override {
     return leading() ? std::optional(term()) : std::nullopt;
   }
+  bool is_eligible() const override { return may_lead(); }
   bool add_member(std::uint32_t number) override;
   bool remove_member(std::uint32_t number) override;
   void hand_over_to(std::uint32_t number) override { switchover_.begin_for(nodes()[number]); }

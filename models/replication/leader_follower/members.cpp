@@ -65,9 +65,6 @@ std::size_t Members::count(bool Member::*property) const {
 
 Group::Group(Context& context, const Parameters& parameters)
     : context_(context), members_(parameters, context.service()) {
-  // Tasks keep spans of these lists while they wait.
-  peers_.reserve(context.nodes().size());
-  voters_.reserve(context.nodes().size());
   list_nodes();
 }
 

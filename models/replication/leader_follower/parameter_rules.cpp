@@ -343,7 +343,7 @@ void LeaderFollower::settle(Parameters& parameters, const ServiceView& service, 
     problem("min_replicas_to_write", "there are " + std::to_string(followers) +
                                          " followers (use 0 to " + std::to_string(followers) + ")");
   }
-  if (parameters.read_from == ReadFrom::followers && followers == 0) {
+  if (parameters.read_from == ReadFrom::followers && followers == 0 && service.roster.is_fixed()) {
     problem("read_from", "a single node has no followers (add nodes, or use leader)");
   }
   if (given_acks) {

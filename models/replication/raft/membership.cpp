@@ -6,6 +6,7 @@
 // C_new may follow; once that is committed, whoever is not in it can go. A server always goes by
 // the latest configuration in its log, committed or not.
 #include <algorithm>
+#include <utility>
 
 #include "models/replication/raft/raft.hpp"
 
@@ -18,13 +19,18 @@ constexpr Reason late_change{Reason::Role::change,
 constexpr EventKind changed_late =
     EventKind{"change of members repeated", "", true}.with(late_change);
 
+constexpr Reason unhealthy{Reason::Role::change,
+                           "{node} refused to add a node while a member was down",
+                           "strict_reconfig", "false"};
+constexpr EventKind member_refused = EventKind{"new member refused", "", true}.with(unhealthy);
+
 constexpr Duration catch_up_poll = std::chrono::milliseconds(100);
 
 }  // namespace
 
 Figures Raft::figures(const Parameters& parameters) {
-  static const Figures all(
-      {&changed_late, &copy_to_empty_node_began, &full_copy_began, &full_copy_ended});
+  static const Figures all({&changed_late, &copy_to_empty_node_began, &full_copy_began,
+                            &full_copy_ended, &member_refused});
   return all + replication::transaction_figures(parameters.transactions);
 }
 
@@ -147,6 +153,16 @@ bool Raft::reach_members(Members target) {
 bool Raft::add_member(std::uint32_t number) {
   if (membership_.is_learner(number)) return followers_[number].match_index >= term_start();
   Members target = configuration().members;
+  const bool is_new = !target.has(number) && membership_.may_change(current_term());
+  for (std::uint32_t each = 0; is_new && parameters_.strict_reconfig == true && each < target.end();
+       ++each) {
+    const Time silent_from = std::max(followers_[each].contact, leadership_.reign().began);
+    if (!target.has(each) || each == my_number() ||
+        now() < silent_from + parameters_.election_timeout_min)
+      continue;
+    if (std::exchange(refused_in_, current_term()) != current_term()) emit(member_refused);
+    return false;
+  }
   target.add(number);
   return reach_members(target);
 }

@@ -35,6 +35,9 @@ const ParameterTable<Parameters>& Raft::parameters() {
       boolean("check_quorum", &Parameters::check_quorum,
               "a leader steps down when it cannot reach a majority, and a follower does not vote "
               "while it hears from a leader (etcd: CheckQuorum)"),
+      boolean("strict_reconfig", &Parameters::strict_reconfig,
+              "a leader adds no node while a member is silent; false by default (etcd: "
+              "--strict-reconfig-check)"),
       choice(
           "reads", &Parameters::reads, "how reads are served",
           {{"log", Reads::log, "the read goes through the log"},

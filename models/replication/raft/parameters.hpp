@@ -67,6 +67,7 @@ struct Parameters : replication::ServerLimits {
   std::optional<Duration> failback_after;
   bool pre_vote = true;
   bool check_quorum = true;
+  std::optional<bool> strict_reconfig;
   Reads reads = Reads::read_index;
   std::optional<Duration> lease;
   double clock_drift = 0.0002;

@@ -233,7 +233,9 @@ Gauges Raft::gauges() const {
   Gauges gauges;
   gauges.leads = leading();
   const Raft* ahead = leading() ? nullptr : lag_reference(leader(), progress_.last());
-  if (ahead == nullptr || !ahead->membership_.replicas().has(my_number())) return gauges;
+  if (ahead == nullptr || !ahead->membership_.replicas().has(my_number()) ||
+      !roster().is_member(my_number()))
+    return gauges;
   Index matching = std::min(log().last(), ahead->log().last());
   // A restart forgets the commit index. Entries that the leader has compacted then count as equal.
   const bool knows_commits = commit_index_ > (log().snapshot() ? log().snapshot()->last.index : 0);

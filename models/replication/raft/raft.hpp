@@ -138,6 +138,7 @@ class Raft : public LedNode<Raft>,
   std::optional<Term> leading_term() const override {
     return leading() ? std::optional(current_term()) : std::nullopt;
   }
+  bool is_eligible() const override { return configuration().has(my_number()); }
   bool add_member(std::uint32_t number) override;
   bool remove_member(std::uint32_t number) override;
   void hand_over_to(std::uint32_t number) override;
@@ -326,6 +327,7 @@ class Raft : public LedNode<Raft>,
   // As leader.
   Followers followers_{membership_, my_number()};
   LeaderTransfer transfer_;
+  Term refused_in_ = 0;  ///< It last refused to add a member in this term.
   std::optional<replication::Participant> participant_;
 
   // As follower.

@@ -109,7 +109,7 @@ class ServiceHosts {
  private:
   std::size_t size() const {
     return service_.initial_size.value_or(
-        service_.copies > 1 || service_.is_cluster() ? service_.copies : service_.hosts.size());
+        service_.copies > 1 || service_.is_cluster() ? service_.copies : service_.members_each());
   }
   const Host& host(HostId id) const { return topology_.hosts[index_of(id)]; }
   static std::string pointer(const ServiceSettings& service, const char* key) {
@@ -124,7 +124,7 @@ class ServiceHosts {
   }
   /// Without "nodes", a service takes every host of its places.
   static void pin(const ServiceSettings& service, Intervention& change) {
-    change.assignments.push_back({pointer(service, "nodes"), service.nodes_each()});
+    change.assignments.push_back({pointer(service, "nodes"), service.members_each()});
   }
 
   Json places_of(const ServiceSettings& service) const {

@@ -269,7 +269,7 @@ class Prescription {
   Json fact(const std::string& name) const {
     if (name == "regions") return count_regions(service_, scenario_);
     if (name == "transactions") return !service_.isolation.empty();
-    return name == "nodes" ? Json(service_.nodes_each()) : setting(name).value();
+    return name == "nodes" ? Json(service_.members_each()) : setting(name).value();
   }
 
   const ServiceSettings& service_;

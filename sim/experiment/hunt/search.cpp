@@ -48,7 +48,8 @@ class Hunt {
     bool applies = false;
     for (std::uint64_t seed = 1; seed <= 20 && !applies; ++seed) {
       const Json drawn = with_seed(seed, counted_.hazards);
-      applies = drawn["faults"] != base_["faults"] || !member_at(drawn, {"changes"}).empty();
+      applies = drawn["faults"] != base_["faults"] ||
+                drawn.value("changes", Json::array()) != base_.value("changes", Json::array());
     }
     if (!applies) {
       refuse(options.scenario,

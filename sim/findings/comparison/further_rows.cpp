@@ -298,16 +298,19 @@ class FurtherRows {
             .chart = "latency",
             .always_shown = true,
             .min_ratio = 1.25});
-      keep({.title = "capacity after the change (projected)",
-            .id = "capacity_after",
-            .unit = "rate",
-            .metric = of_move([](const summary::Resharding& move) { return move.after.capacity; }),
-            .says = {"", "can carry about {} after the change",
-                     "can carry only about {} after the change"},
-            .subject = "capacity_after",
-            .always_shown = true,
-            .more_is_better = true,
-            .format = capacity_text});
+      if (!are_different_products(runs_))
+        keep(
+            {.title = "capacity after the change (projected)",
+             .id = "capacity_after",
+             .unit = "rate",
+             .metric = of_move([](const summary::Resharding& move) { return move.after.capacity; }),
+             .says = {"", "can carry about {} after the change",
+                      "can carry only about {} after the change"},
+             .subject = "capacity_after",
+             .always_shown = true,
+             .more_is_better = true,
+             .format = capacity_text});
+      if (each.reshardings[0].unit == "replica") continue;  // New replicas copy all of it.
       keep({.title = what + " moved in " + each.name,
             .id = "moved",
             .unit = "fraction",

@@ -135,7 +135,10 @@ const StoreOperation* operation_of(const Run& run, const FaultSpan& span) {
   const Change* const change = change_of(run, span);
   if (change == nullptr || change->steps.size() != 1) return nullptr;
   const auto& all = run.services()[change->steps.front().service]->view().layout->operations;
-  const auto found = std::ranges::find(all, span.from, &StoreOperation::at);
+  const auto found = std::ranges::find_if(all, [&](const StoreOperation& each) {
+    return each.at == span.from &&
+           std::ranges::count(change->steps.front().orders, each.kind, &StoreOrder::kind) > 0;
+  });
   return found == all.end() ? nullptr : &*found;
 }
 

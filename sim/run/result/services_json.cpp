@@ -51,32 +51,13 @@ void note_extended_drain(const Service& service, Json& notes) {
                   seconds(until)));
 }
 
-/// Returns when each node of an operated store joined and left, to a fraction of an interval.
-/// A node that is down during a resize has left if it ends absent, or a later resize starts it.
-Json membership(const Service& service, const ServiceSettings& settings, const Run& run) {
-  const Duration step = std::max(run.interval() / 20, Duration{1});
-  const auto resizes = [&](Time at, Time begun_after) {
-    return std::ranges::any_of(service.view().layout->operations, [&](const StoreOperation& each) {
-      return each.kind != StoreOperation::Kind::leader && begun_after <= each.at && each.at <= at &&
-             at - step <= std::min(each.ended, each.superseded);
-    });
-  };
+/// Returns when each node of an operated store joined and left.
+Json membership(const Service& service) {
   Json stays = Json::array();
-  for (std::size_t node = 0; node < service.size(); ++node) {
-    const std::string& name = service.endpoint(node).name();
-    bool is_present = node % settings.nodes_each() < settings.members_each();
-    if (is_present) stays.push_back({{"node", name}});
-    for (Time at{step}; at <= run.end(); at += step) {
-      if (service.was_up(node, at) == is_present || !resizes(at, Time{})) continue;
-      if (!is_present) stays.push_back({{"node", name}, {"joined", seconds(at - step)}});
-      const Time since = at;
-      while (at <= run.end() && !service.was_up(node, at)) at += step;
-      const bool has_left = at > run.end() ? service.state_of(node) == MemberState::absent
-                                           : is_present && resizes(at, since);
-      if (has_left) stays.back()["left"] = seconds(since);
-      if (has_left && at <= run.end()) at -= step;  // The next step finds it joining again.
-      is_present = !has_left;
-    }
+  for (const Stay& each : service.view().layout->stays) {
+    stays.push_back({{"node", service.endpoint(each.node).name()}});
+    if (each.joined > Time{}) stays.back()["joined"] = seconds(each.joined);
+    if (each.left != never) stays.back()["left"] = seconds(each.left);
   }
   return stays;
 }
@@ -123,7 +104,7 @@ class ServiceAnalyst {
       json["hosts"] = hosts_in_use(settings, settings.initial_size.value_or(settings.copies));
     if (settings.initial_size) json["initial_size"] = *settings.initial_size;
     if (settings.members) json["members"] = *settings.members;
-    if (settings.members) json["membership"] = membership(service, settings, run_);
+    if (settings.members) json["membership"] = membership(service);
     if (const std::size_t peak = peak_nodes(service, settings); peak > 0) json["peak_nodes"] = peak;
     if (!settings.part_of.empty()) json["part_of"] = settings.part_of;
     if (settings.embedded) json["embedded"] = true;

@@ -78,10 +78,8 @@ class ShardAnalyst : public ShardedService {
       if (each.by_slot) list.back()["by_slot"] = true;
       if (each.chunk > 0) list.back()["chunk"] = each.chunk;
       if (each.fullest_share > 0) {
-        const Topology& topology = run_.scenario().topology;
         const HostId host = run_.scenario().services[position_].hosts[each.fullest];
-        list.back()["small_rack"] = topology.zones[topology.hosts[index_of(host)].zone].name;
-        list.back()["small_rack_share"] = each.fullest_share;
+        list.back().update(small_rack(host, each.fullest_share));
       }
     }
     return list;
@@ -99,6 +97,8 @@ class ShardAnalyst : public ShardedService {
                     {"before", state_in(quiet_time(each.at - Duration{1}), each.before)},
                     {"during", requests_in({each.at, seen_until})},
                     {"after", state_in(quiet_time(each.ended), each.after)}};
+      if (each.fullest_share > 0) found.update(small_rack(each.fullest, each.fullest_share));
+      if (each.kind == StoreOperation::Kind::replicas) found["unused"] = are_unused(each);
       if (each.superseded != never) found["superseded"] = seconds(each.superseded);
       found.update(of_leader
                        ? Json{{"unit", "leader"},
@@ -203,6 +203,23 @@ class ShardAnalyst : public ShardedService {
   }
 
  private:
+  /// Whether the change added nodes, and no sampled request has gone to one of them since.
+  bool are_unused(const StoreOperation& change) const {
+    const std::vector<const RequestSpan*> calls = calls_in({change.ended, whole_.to});
+    const auto is_new = [&](const RequestSpan* call) {
+      return std::ranges::any_of(layout_.stays, [&](const Stay& each) {
+        return each.joined >= change.at && each.node == service_.number_of(call->to);
+      });
+    };
+    return change.after > change.before && !calls.empty() && std::ranges::none_of(calls, is_new);
+  }
+
+  Json small_rack(HostId host, double share) const {
+    const Topology& topology = run_.scenario().topology;
+    return {{"small_rack", topology.zones[topology.hosts[index_of(host)].zone].name},
+            {"small_rack_share", share}};
+  }
+
   std::uint32_t shard_of(const RequestSpan& call) const {
     return service_.copy_of(service_.number_of(call.to));
   }

@@ -384,7 +384,8 @@ class ChangePlanner {
 
   void order(std::uint32_t position, const std::string& key, const ChangeDraft::Assignment& set) {
     const ServiceSettings& store = scenario_.services[position];
-    auto order = orders_.try_emplace(position, reading_, store).first->second.read(key, set.value);
+    auto order = orders_.try_emplace(position, reading_, store)
+                     .first->second.read(key, set.value, draft_->at);
     if (!order) return;
     if (key == "nodes" && order->size < store.members_each()) {
       const std::string why = problem_at_size(store, set, store.nodes_each());

@@ -20,7 +20,13 @@ std::optional<std::size_t> spare_for_orders(const Reading& reading, const std::s
   const std::set<std::size_t> sizes = sizes_set(reading, service, key);
   if (sizes.empty() || size > max_roster_size) return std::nullopt;
   // A node that replaces a dead one needs a host of its own, in any of the zones.
-  const bool may_replace = sizes.contains(size) || sizes.size() > 1;
+  const std::string pointer = pointer_to(pointer_to("/services", service), key);
+  const Json& changes = member_at(reading.document.root(), {"changes"});
+  const auto sets_size = [&](const Json& each) {
+    return member_at(each, {"set"}).contains(pointer);
+  };
+  const bool may_replace =
+      sizes.contains(size) || std::count_if(changes.begin(), changes.end(), sets_size) > 1;
   const std::size_t largest = std::max(size, *sizes.rbegin());
   return std::min(largest + (may_replace ? largest : 0), max_roster_size) - size;
 }
@@ -31,7 +37,7 @@ StoreOrders::StoreOrders(Reading& reading, const ServiceSettings& store)
       replicas_(store.members_each()),
       hosts_(store.is_cluster() ? hosts_in_use(store, store.copies) : replicas_) {}
 
-std::optional<StoreOrder> StoreOrders::read(const std::string& key, const Located& value) {
+std::optional<StoreOrder> StoreOrders::read(const std::string& key, const Located& value, Time at) {
   std::string refusal;
   if (store_.model->front_door(store_.parameters.get()) != nullptr) {
     refusal = "is a managed service, whose provider decides its nodes and leaders (remove this)";
@@ -43,7 +49,7 @@ std::optional<StoreOrder> StoreOrders::read(const std::string& key, const Locate
         "or a store that is built on raft or leader_follower)",
         store_.model->name());
   } else {
-    return key == "leader" ? read_leader(value) : read_size(key == "hosts", value);
+    return key == "leader" ? read_leader(value, at) : read_size(key == "hosts", value);
   }
   reading_.problem(value.pointer, store_.name + " " + refusal);
   return std::nullopt;
@@ -80,12 +86,12 @@ std::optional<StoreOrder> StoreOrders::read_size(bool of_hosts, const Located& v
     reading_.problem(value.pointer, why);
     return std::nullopt;
   }
-  const std::size_t before = std::exchange(of_hosts ? hosts_ : replicas_, *size);
-  has_new_nodes_ |= of_hosts || *size >= before;
+  (of_hosts ? hosts_ : replicas_) = *size;
+  has_resized_ = true;
   return StoreOrder{of_hosts ? StoreOperation::Kind::hosts : StoreOperation::Kind::replicas, *size};
 }
 
-std::optional<StoreOrder> StoreOrders::read_leader(const Located& value) {
+std::optional<StoreOrder> StoreOrders::read_leader(const Located& value, Time at) {
   const auto place = reading_.text(value);
   const std::size_t problems = reading_.count();
   const auto hosts = place ? reading_.hosts(*place, value.pointer, false) : std::vector<HostId>();
@@ -93,21 +99,21 @@ std::optional<StoreOrder> StoreOrders::read_leader(const Located& value) {
   StoreOrder order{.kind = StoreOperation::Kind::leader, .place = *place};
   order.may_lead.resize(store_.hosts.size());
   const std::size_t nodes = store_.nodes_each();
-  // A node that has crashed may leave in place of the last one.
-  const bool has_crashes = std::ranges::any_of(reading_.scenario.faults, [](const auto& each) {
-    return std::holds_alternative<CrashFault>(each.fault);
+  // After a crash, and where replicas move between hosts, any node may be a member.
+  const bool has_crashes = std::ranges::any_of(reading_.scenario.faults, [&](const auto& each) {
+    return each.at < at && std::holds_alternative<CrashFault>(each.fault);
   });
-  const std::size_t first_members = has_crashes ? store_.members_each() : replicas_;
-  const std::size_t members = has_new_nodes_ ? nodes : first_members;
+  const bool is_unknown = has_resized_ && (has_crashes || store_.shards_share_process);
+  const std::size_t members = is_unknown ? nodes : replicas_;
   // A region or a zone is for all shards. A host or a node is for the shards that it has.
-  const bool is_site = !reading_.scenario.topology.zones_of(*place).empty();
-  const auto node = is_site ? std::nullopt : reading_.node(*place, value.pointer);
+  order.is_site = !reading_.scenario.topology.zones_of(*place).empty();
+  const auto node = order.is_site ? std::nullopt : reading_.node(*place, value.pointer);
   std::optional<std::string> refusal;
   for (std::uint32_t copy = 0; copy < store_.copies; ++copy) {
     if (node && store_.copies > 1 && node->number / nodes != copy) continue;
-    refusal =
-        fmt::format(R"({} has no node in "{}" at that time (name a place where it has one))",
-                    is_site ? name_of_copy(store_.name, store_.copies, copy) : store_.name, *place);
+    refusal = fmt::format(
+        R"({} has no node in "{}" at that time (name a place where it has one))",
+        order.is_site ? name_of_copy(store_.name, store_.copies, copy) : store_.name, *place);
     for (std::uint32_t number = 0; number < members; ++number) {
       if (std::ranges::count(hosts, store_.hosts[copy * nodes + number]) == 0) continue;
       std::optional<std::string> own;
@@ -117,9 +123,9 @@ std::optional<StoreOrder> StoreOrders::read_leader(const Located& value) {
       order.may_lead[copy * nodes + number] = !own;
       if (refusal) refusal = own;
     }
-    if (refusal && is_site) break;
+    if (refusal && order.is_site) break;
   }
-  if (!refusal || (!is_site && std::ranges::count(order.may_lead, true) > 0)) return order;
+  if (!refusal || (!order.is_site && std::ranges::count(order.may_lead, true) > 0)) return order;
   reading_.problem(value.pointer, *refusal);
   return std::nullopt;
 }

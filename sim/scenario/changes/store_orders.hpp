@@ -27,18 +27,18 @@ class StoreOrders {
   StoreOrders(Reading& reading, const ServiceSettings& store);
 
   /// `key` is "nodes", "hosts" or "leader". There is no order after a problem.
-  std::optional<StoreOrder> read(const std::string& key, const Located& value);
+  std::optional<StoreOrder> read(const std::string& key, const Located& value, Time at);
 
  private:
   std::optional<StoreOrder> read_size(bool of_hosts, const Located& value);
-  std::optional<StoreOrder> read_leader(const Located& value);
+  std::optional<StoreOrder> read_leader(const Located& value, Time at);
   std::string why_not(bool of_hosts, std::size_t size) const;
 
   Reading& reading_;
   const ServiceSettings& store_;
   std::size_t replicas_;
   std::size_t hosts_;
-  bool has_new_nodes_ = false;
+  bool has_resized_ = false;
 };
 
 }  // namespace faultline

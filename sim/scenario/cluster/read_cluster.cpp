@@ -132,7 +132,7 @@ std::size_t ClusterReader::listed_hosts(std::size_t available) const {
 
 /// Replicas that share a process can move to any host. Otherwise each further replica of the shards
 /// brings as many hosts as one of the first replicas has.
-std::size_t ClusterReader::spare_hosts(std::size_t first, std::size_t available) const {
+std::size_t ClusterReader::reserve_hosts(std::size_t first, std::size_t available) {
   if (!is_operable(store_) || home_replicas_ > 0 || migrates()) return 0;
   const auto replicas = spare_for_orders(reading_, store_.name, "nodes", replicas_);
   if (store_.shards_share_process) {

@@ -23,8 +23,8 @@ class ClusterReader {
   std::size_t own_hosts(std::size_t zones) const { return hosts_for(shards_, zones); }
   /// How many it takes of those that the topology lists; 0 after a problem.
   std::size_t listed_hosts(std::size_t available) const;
-  /// How many it takes beyond those `first` ones, for the changes of its "nodes" and "hosts".
-  std::size_t spare_hosts(std::size_t first, std::size_t available) const;
+  /// Reserves hosts beyond those `first` ones for the changes of its size, and returns how many.
+  std::size_t reserve_hosts(std::size_t first, std::size_t available);
 
   /// Turns the hosts that the store has been given into those of its shards.
   void place_shards(bool on_own_hosts) const;
@@ -55,7 +55,7 @@ class ClusterReader {
   std::size_t home_replicas_ = 0;  ///< With 0, the replicas spread over all regions.
   std::optional<std::size_t> hosts_;
   bool is_dedicated_ = false;  ///< each replica has a host, however many shards there are
-  mutable std::optional<std::size_t> spare_hosts_;  ///< It has a value if changes set the members.
+  std::optional<std::size_t> spare_hosts_;  ///< It has a value if changes set the members.
 };
 
 /// Puts the parts of all clusters behind the written services, and links them.

@@ -18,12 +18,26 @@ ReplicaPlan::ReplicaPlan(const Service& service, std::vector<std::uint32_t> lead
   }
 }
 
+std::map<HostId, std::size_t> ReplicaPlan::replicas_by_host() const {
+  std::map<HostId, std::size_t> replicas;
+  for (std::uint32_t group = 0; group < members_.size(); ++group) {
+    for (const std::uint32_t number : members_[group]) ++replicas[host(group, number)];
+  }
+  return replicas;
+}
+
 std::set<HostId> ReplicaPlan::hosts() const {
   std::set<HostId> used;
-  for (std::uint32_t group = 0; group < members_.size(); ++group) {
-    for (const std::uint32_t number : members_[group]) used.insert(host(group, number));
-  }
+  for (const auto& [each, replicas] : replicas_by_host()) used.insert(each);
   return used;
+}
+
+std::pair<HostId, double> ReplicaPlan::lone_host() const {
+  const auto replicas = replicas_by_host();
+  const auto [least, most] =
+      std::ranges::minmax_element(replicas, {}, [](const auto& each) { return each.second; });
+  if (!service_.settings().shares_hosts || 2 * most->second < 3 * least->second + 2) return {};
+  return {most->first, static_cast<double>(most->second) / static_cast<double>(members_.size())};
 }
 
 ReplicaPlan::Crowding ReplicaPlan::crowding(std::uint32_t group,
@@ -44,7 +58,7 @@ template <class IsAllowed>
 void ReplicaPlan::resize(std::uint32_t group, std::set<std::uint32_t>& members, std::size_t size,
                          bool replaces, IsAllowed is_allowed) const {
   const auto is_down = [&](std::uint32_t each) { return service_.has_crashed(node(group, each)); };
-  // Without a spare host that is up, a node that is down stays.
+  // Without a spare host that is up, such a node is chosen again below.
   if (replaces) std::erase_if(members, is_down);
   while (members.size() > size) {
     members.erase(std::ranges::max(members, {}, [&](std::uint32_t each) {
@@ -96,10 +110,7 @@ void ReplicaPlan::set_hosts(std::size_t count) {
 
 /// Moves replicas to emptier hosts, as long as no group gets more of them in one region or zone.
 void ReplicaPlan::balance_replicas(const std::set<HostId>& hosts) {
-  std::map<HostId, std::size_t> replicas;
-  for (std::uint32_t group = 0; group < members_.size(); ++group) {
-    for (const std::uint32_t number : members_[group]) ++replicas[host(group, number)];
-  }
+  std::map<HostId, std::size_t> replicas = replicas_by_host();
   const auto move = [&](std::uint32_t group, std::uint32_t from) {
     std::set<std::uint32_t> others = members_[group];
     others.erase(from);

@@ -4,8 +4,9 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <optional>
+#include <map>
 #include <set>
+#include <utility>
 #include <vector>
 
 #include "sim/model/service.hpp"
@@ -26,6 +27,9 @@ class ReplicaPlan {
   const std::set<std::uint32_t>& members(std::uint32_t group) const { return members_[group]; }
   std::uint32_t leader(std::uint32_t group) const { return leaders_[group]; }
   std::set<HostId> hosts() const;
+  /// Returns a host with half as many replicas again as another, since its zone has fewer hosts,
+  /// and its share of the groups. The share is 0 if there is no such host.
+  std::pair<HostId, double> lone_host() const;
 
  private:
   /// The number of other replicas in the same region, and the number in the same zone.
@@ -43,6 +47,7 @@ class ReplicaPlan {
   template <class IsAllowed>
   void resize(std::uint32_t group, std::set<std::uint32_t>& members, std::size_t size,
               bool replaces, IsAllowed is_allowed) const;
+  std::map<HostId, std::size_t> replicas_by_host() const;
   void balance_replicas(const std::set<HostId>& hosts);
   void balance_leaders();
 

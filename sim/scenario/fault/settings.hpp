@@ -42,6 +42,7 @@ struct StoreOrder {
   std::size_t size = 0;
   Duration start_up{0};          ///< New hosts are ready after so long.
   std::string place{};           ///< The leaders are to be here.
+  bool is_site = false;          ///< The place is a region or a zone.
   std::vector<bool> may_lead{};  ///< This says of each node whether it is there, and can lead.
 };
 

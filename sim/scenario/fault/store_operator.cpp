@@ -23,8 +23,11 @@ StoreOperator::StoreOperator(Service& service)
     : service_(service), operations_(service.view().layout->operations) {
   for (std::uint32_t copy = 0; copy < service.copies(); ++copy) {
     groups_.push_back({copy});
-    for (std::uint32_t number = 0; number < service.view().nodes.size(); ++number)
-      nodes_on_[host(groups_.back(), number)] += service.view(copy).roster.serves(number) ? 1 : 0;
+    for (std::uint32_t number = 0; number < service.view().nodes.size(); ++number) {
+      const bool is_member = service.view(copy).roster.serves(number);
+      nodes_on_[host(groups_.back(), number)] += is_member ? 1 : 0;
+      if (is_member) service.view().layout->stays.push_back({node(groups_.back(), number)});
+    }
   }
   for (const auto& [each, nodes] : nodes_on_) {
     if (nodes == 0) service.deployment().use_host(each, false);
@@ -40,13 +43,6 @@ void StoreOperator::carry_out(const StoreOrder& order) {
   if (!std::exchange(polls_, true)) service_.world().queue.after(Duration{1}, on_poll, this, 0);
 }
 
-void StoreOperator::begin(std::optional<std::size_t>& current, StoreOperation operation) {
-  if (current) operations_[*current].superseded = now();
-  current = operations_.size();
-  operation.at = now();
-  operations_.push_back(std::move(operation));
-}
-
 void StoreOperator::resize(const StoreOrder& order) {
   std::vector<std::uint32_t> leaders;
   leaders.reserve(groups_.size());
@@ -55,7 +51,7 @@ void StoreOperator::resize(const StoreOrder& order) {
         leader_of(group).value_or(service_.view(group.copy).roster.leader.value_or(0)));
   ReplicaPlan plan(service_, std::move(leaders));
   const bool of_hosts = order.kind == StoreOperation::Kind::hosts;
-  StoreOperation operation{order.kind};
+  StoreOperation operation{order.kind, now()};
   std::set<HostId> serving;
   for (const Group& group : std::span(groups_).first(of_hosts ? groups_.size() : 1)) {
     for (const std::uint32_t number : plan.members(group.copy)) {
@@ -77,26 +73,41 @@ void StoreOperator::resize(const StoreOrder& order) {
       operation.planned_copies += roster.is_member(number) ? 0 : 1;
     }
     operation.replicas += plan.members(group.copy).size();
-    if (of_hosts && !group.is_ordered) group.successors = {plan.leader(group.copy)};
+    if (of_hosts && !group.move) group.successors = {plan.leader(group.copy)};
   }
   const std::set<HostId> staying = plan.hosts();
   for (const auto& [each, nodes] : nodes_on_)
     service_.deployment().register_host(each, staying.contains(each));
   hosts_ready_ = now() + order.start_up;
-  begin(resizing_, std::move(operation));
+  std::tie(operation.fullest, operation.fullest_share) = plan.lone_host();
+  if (resizing_) operations_[*resizing_].superseded = now();
+  resizing_ = operations_.size();
+  operations_.push_back(std::move(operation));
 }
 
 void StoreOperator::move_leaders(const StoreOrder& order) {
-  for (Group& group : groups_) {
-    group.successors.clear();
+  std::map<std::uint32_t, std::set<std::uint32_t>> named;
+  std::set<std::uint32_t> with_replica;
+  for (const Group& group : groups_) {
     for (std::uint32_t number = 0; number < service_.view().nodes.size(); ++number) {
-      if (order.may_lead[node(group, number)]) group.successors.insert(number);
+      if (!order.may_lead[node(group, number)]) continue;
+      named[group.copy].insert(number);
+      if (group.members ? group.members->contains(number)
+                        : service_.view(group.copy).roster.serves(number))
+        with_replica.insert(group.copy);
     }
-    group.is_ordered = !group.successors.empty();
+  }
+  for (auto& [copy, successors] : named) {
+    // A host takes over only the shards that have a replica on it, or are about to get one.
+    if (!order.is_site && !with_replica.empty() && !with_replica.contains(copy)) continue;
+    Group& group = groups_[copy];
+    if (group.move) operations_[*group.move].superseded = now();
+    group.successors = std::move(successors);
+    group.move = operations_.size();
     group.is_promoting = false;
     group.predecessor.reset();
   }
-  begin(moving_, {.kind = order.kind, .place = order.place});
+  operations_.push_back({.kind = order.kind, .at = now(), .place = order.place});
 }
 
 void StoreOperator::on_poll(void* target, std::uint64_t) {
@@ -106,57 +117,56 @@ void StoreOperator::on_poll(void* target, std::uint64_t) {
   for (Group& group : self.groups_) {
     if (!group.successors.empty()) self.pursue_leader(group);
     if (group.members) self.pursue_members(group);
-    resizes = resizes || group.members || (!group.successors.empty() && !group.is_ordered);
-    moves = moves || group.is_ordered;
+    resizes = resizes || group.members || (!group.successors.empty() && !group.move);
+    moves = moves || group.move;
   }
-  const auto end = [&](std::optional<std::size_t>& current) {
-    if (current) self.operations_[*current].ended = self.now();
-    current.reset();
-  };
-  if (!resizes) end(self.resizing_);
-  if (!moves) end(self.moving_);
+  if (!resizes && self.resizing_) self.operations_[*self.resizing_].ended = self.now();
+  if (!resizes) self.resizing_.reset();
   self.polls_ = resizes || moves;
   if (self.polls_) self.service_.world().queue.after(operator_poll, on_poll, target, 0);
+}
+
+void StoreOperator::end_move(Group& group) {
+  group.successors.clear();
+  group.predecessor.reset();
+  const auto move = std::exchange(group.move, std::nullopt);
+  if (!move) return;
+  StoreOperation& operation = operations_[*move];
+  if (std::exchange(group.is_promoting, false))
+    operation.promoted = service_.roster(group.copy).has_promoted = true;
+  if (operation.superseded == never && std::ranges::count(groups_, move, &Group::move) == 0)
+    operation.ended = now();
 }
 
 void StoreOperator::pursue_leader(Group& group) {
   Roster& roster = service_.roster(group.copy);
   const auto leader = leader_of(group);
   const bool has_arrived = leader && group.successors.contains(*leader);
-  const bool is_begun = group.predecessor && roster.leader && running(group, *roster.leader) &&
-                        roster.serves(*roster.leader);
-  const auto next = has_arrived ? leader
-                    : is_begun  ? roster.leader
-                                : best_of(group, group.successors);
+  const bool is_begun = group.predecessor && roster.leader &&
+                        running(group, *roster.leader) != nullptr && roster.serves(*roster.leader);
+  const auto successor = is_begun ? roster.leader : best_of(group, group.successors);
+  const auto next = has_arrived ? leader : successor;
   if (next && std::exchange(roster.leader, next) != next) service_.reconfigure(group.copy);
-  if (has_arrived && std::exchange(group.is_promoting, false) && moving_)
-    operations_[*moving_].promoted = roster.has_promoted = true;
   // The balancing of hosts does not wait for a member that is down.
-  if (has_arrived || (!next && !group.is_ordered && !group.members)) {
-    group.successors.clear();
-    group.predecessor.reset();
-    group.is_ordered = false;
-    return;
-  }
+  if (has_arrived || (!next && !group.move && !group.members)) return end_move(group);
   // A new leader would begin the copy to a joining node again.
-  if (!next || (!group.is_ordered && std::ranges::count(roster.states, MemberState::joining) > 0))
-    return;
+  if (!next || (!group.move && std::ranges::count(roster.states, MemberState::joining) > 0)) return;
   if (leader && are_connected(group, *leader, *next)) {
-    if (group.is_ordered && !group.predecessor && moving_) ++operations_[*moving_].switchovers;
+    if (group.move && !group.predecessor) ++operations_[*group.move].switchovers;
     group.predecessor = leader;
     group.is_promoting = false;
     group.led_at = now();
     return running(group, *leader)->hand_over_to(*next);
   }
-  const bool is_handing_over = group.predecessor && running(group, *group.predecessor) &&
+  const bool is_handing_over = group.predecessor && running(group, *group.predecessor) != nullptr &&
                                are_connected(group, *group.predecessor, *next);
-  Operable& successor = *running(group, *next);
-  if (!group.is_ordered || !moving_ || successor.leading_term() ||
+  Operable& replica = *running(group, *next);
+  if (!group.move || replica.leading_term() ||
       (is_handing_over && now() < group.led_at + switchover_timeout))
     return;
-  const bool is_accepted = successor.promote();
+  const bool is_accepted = replica.promote();
   group.is_promoting = is_accepted && !is_handing_over;
-  operations_[*moving_].needed_majority |= !is_accepted && !is_handing_over;
+  operations_[*group.move].needed_majority |= !is_accepted && !is_handing_over;
 }
 
 /// One node changes at a time. Nodes that are down leave first, since a larger group needs a larger
@@ -207,7 +217,11 @@ void StoreOperator::remove(Group& group, std::uint32_t leader, std::uint32_t num
   }
   if (number == leader) {
     group.leaving_since = now();
-    const auto successor = group.members ? best_of(group, *group.members) : std::nullopt;
+    std::set<std::uint32_t> eligible = group.members.value_or(std::set<std::uint32_t>());
+    std::erase_if(eligible, [&](std::uint32_t each) {
+      return running(group, each) == nullptr || !running(group, each)->is_eligible();
+    });
+    const auto successor = best_of(group, eligible);
     // An order for the leader decides first, if it names a node that can take over.
     if (successor && !best_of(group, group.successors))
       running(group, leader)->hand_over_to(*successor);
@@ -224,7 +238,12 @@ void StoreOperator::remove(Group& group, std::uint32_t leader, std::uint32_t num
 void StoreOperator::set_state(const Group& group, std::uint32_t number, MemberState state) {
   Roster& roster = service_.roster(group.copy);
   const bool arrives = std::exchange(roster.states[number], state) == MemberState::absent;
-  if (state == MemberState::absent && roster.leader == number) roster.leader.reset();
+  std::vector<Stay>& stays = service_.view().layout->stays;
+  if (arrives) stays.push_back({node(group, number), now()});
+  if (state == MemberState::absent) {
+    std::ranges::find(stays.rbegin(), stays.rend(), node(group, number), &Stay::node)->left = now();
+    if (roster.leader == number) roster.leader.reset();
+  }
   if (arrives && nodes_on_[host(group, number)]++ == 0)
     service_.deployment().use_host(host(group, number), true);
   service_.follow_roster(node(group, number));
@@ -260,7 +279,8 @@ std::optional<std::uint32_t> StoreOperator::best_of(
   std::optional<std::uint32_t> best;
   Duration least = Duration::max();
   for (const std::uint32_t number : candidates) {
-    if (!service_.view(group.copy).roster.serves(number) || !running(group, number)) continue;
+    if (!service_.view(group.copy).roster.serves(number) || running(group, number) == nullptr)
+      continue;
     const Duration lag =
         service_.node(node(group, number))->gauges().replication_lag.value_or(Duration::zero());
     if (lag >= least) continue;

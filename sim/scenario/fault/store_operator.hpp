@@ -32,7 +32,8 @@ class StoreOperator {
     std::uint32_t copy = 0;
     std::optional<std::set<std::uint32_t>> members{};
     std::set<std::uint32_t> successors{};  ///< One of these is to lead.
-    bool is_ordered = false;               ///< An order named them, and not the balancing of hosts.
+    /// The operation that named them. There is none if the balancing of hosts did.
+    std::optional<std::size_t> move{};
     bool is_promoting = false;
     std::optional<std::uint32_t> predecessor{};  ///< It was told to hand over.
     Time led_at{};                               ///< The successor last reached a leader then.
@@ -42,10 +43,9 @@ class StoreOperator {
 
   void resize(const StoreOrder& order);
   void move_leaders(const StoreOrder& order);
-  /// Ends the operation at `current`, if there is one, and begins this one in its place.
-  void begin(std::optional<std::size_t>& current, StoreOperation operation);
   static void on_poll(void* target, std::uint64_t);
   void pursue_leader(Group& group);
+  void end_move(Group& group);
   void pursue_members(Group& group);
   void add(Group& group, std::uint32_t leader, std::uint32_t number);
   void remove(Group& group, std::uint32_t leader, std::uint32_t number);
@@ -68,8 +68,7 @@ class StoreOperator {
 
   Service& service_;
   std::vector<StoreOperation>& operations_;
-  std::optional<std::size_t> resizing_;  ///< This and the next are positions in operations_.
-  std::optional<std::size_t> moving_;
+  std::optional<std::size_t> resizing_;  ///< This is a position in operations_.
   std::vector<Group> groups_;
   std::map<HostId, std::size_t> nodes_on_;  ///< Absent nodes do not count.
   std::set<HostId> receiving_;              ///< A host takes one full copy at a time.

@@ -81,7 +81,7 @@ bool read_instance_type(Reading& reading, const Located& at, HostSettings& setti
 /// Adds hosts for a service that has an instance type, or whose places have no hosts. Whether it
 /// is such a service.
 bool place_on_own_hosts(Reading& reading, ObjectReader& object, ServiceSettings& service,
-                        const class ClusterReader* cluster);
+                        class ClusterReader* cluster);
 /// After read_services().
 void price_services(Reading& reading);
 

@@ -48,7 +48,7 @@ class Placement {
   explicit Placement(Reading& reading) : reading_(reading) {}
 
   /// Fills in hosts and copies of `service`; no hosts if it is not known which there are.
-  void read(ObjectReader& object, ServiceSettings& service, const ClusterReader* cluster) {
+  void read(ObjectReader& object, ServiceSettings& service, ClusterReader* cluster) {
     const std::size_t before = reading_.count();
     read_places(object, is_regional(service.preset));
     const bool known = !in_doubt_ && before == reading_.count();
@@ -64,7 +64,7 @@ class Placement {
       alternate_zones();
       const std::size_t first = counted ? cluster->listed_hosts(most) : 0;
       if (first > 0)
-        service.hosts = take_in_turn(first + cluster->spare_hosts(first, most - first));
+        service.hosts = take_in_turn(first + cluster->reserve_hosts(first, most - first));
       return;
     }
     std::optional<std::size_t> copy_count = 1;
@@ -315,8 +315,8 @@ void read_service(Reading& reading, ServiceSettings& service, const Located& at,
   object.take("model");
   object.take("preset");
   object.take("upstream");
-  const auto opened = ClusterReader::open(reading, object, service, preset);
-  const ClusterReader* const cluster = opened ? &*opened : nullptr;
+  auto opened = ClusterReader::open(reading, object, service, preset);
+  ClusterReader* const cluster = opened ? &*opened : nullptr;
   const bool on_own_hosts = place_on_own_hosts(reading, object, service, cluster);
   if (!on_own_hosts) Placement(reading).read(object, service, cluster);
   if (cluster != nullptr) cluster->place_shards(on_own_hosts);

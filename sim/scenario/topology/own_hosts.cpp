@@ -47,7 +47,7 @@ class OwnHosts {
   }
 
   void place(ServiceSettings& service, const std::optional<Located>& type,
-             const std::optional<Located>& cores, const ClusterReader* cluster) {
+             const std::optional<Located>& cores, ClusterReader* cluster) {
     const std::size_t before = reading_.count();
     HostSettings typed;
     const bool known = !type || read_instance_type(reading_, *type, typed);
@@ -79,7 +79,7 @@ class OwnHosts {
     service.copies = static_cast<std::uint32_t>(copies);
     const std::size_t available = max_hosts - first_client() - each * copies;
     service.hosts.resize(each * copies + (cluster != nullptr
-                                              ? cluster->spare_hosts(each, available)
+                                              ? cluster->reserve_hosts(each, available)
                                               : spare_hosts(reading_, service, each, available)));
     std::vector<Host> hosts;
     hosts.reserve(service.hosts.size());
@@ -194,7 +194,7 @@ class OwnHosts {
 }  // namespace
 
 bool place_on_own_hosts(Reading& reading, ObjectReader& object, ServiceSettings& service,
-                        const ClusterReader* cluster) {
+                        ClusterReader* cluster) {
   const auto type = object.take("instance_type");
   // A plug-in's model may have a parameter of this name.
   const auto cores =

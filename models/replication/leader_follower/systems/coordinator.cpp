@@ -86,6 +86,9 @@ LeaderLock& leader_lock(const Context& context, EndpointId first_leader, Duratio
 
 Task<bool> reaches_coordinator(Context& context, std::span<const EndpointId> voters,
                                Duration timeout) {
+  // The members may change while it waits.
+  const PoolVector<EndpointId> asked(voters.begin(), voters.end());
+  voters = asked;
   Endpoint& endpoint = context.endpoint();
   const Poll of_nodes(endpoint, hosts_of(endpoint.world(), voters));
   std::optional<Poll> of_others;  // costs a ping to every host, so only once answers are overdue

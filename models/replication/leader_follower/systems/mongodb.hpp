@@ -150,7 +150,7 @@ class PullReplication final : public Feedback, FailoverContext {
         answered = role.has_value();
       }
       const bool held_up =
-          stage == Reporting::nothing && !leadership.leading() && *parameters_.acks > 0;
+          stage == Reporting::nothing && !leadership.leading() && group.members().acks() > 0;
       if (held_up && !answered) emit(sync_source_timed_out);
     }
     reporting_ = Reporting::at_once;

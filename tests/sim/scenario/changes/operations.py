@@ -83,6 +83,7 @@ class Joining(ProgramCase):
                            "--load 2000/s --change nodes=5@8s", "20s").resizes[0]
                 self.assertAlmostEqual(move["after"]["capacity"] / move["before"]["capacity"],
                                        factor, delta=0.15 * factor)
+                self.assertEqual(move["unused"], factor == 1)
 
     def test_ranges_move_to_new_hosts(self):
         """Each zone gets a second host, which takes half of its replicas."""
@@ -118,6 +119,21 @@ class Leaving(ProgramCase):
                           "--crash us-east-1/b@25s+99s", "45s")
                 self.assertLess(run.outage, 8)
                 self.assertEqual(run.hosts_at_work(), ["db/0", "db/5"])
+
+    def test_a_leader_that_leaves_passes_over_a_witness(self):
+        run = Run("mongodb:witnesses=db/0 --nodes 5 --change leader=db/4@2s --change nodes=4@10s")
+        self.assertLess(length(run.resizes[0]), 8)
+
+    def test_a_node_is_replaced_after_the_store_has_grown(self):
+        run = Run("etcd:data_size=1MB --change nodes=5@1s --crash db/1@5s+99s --change nodes=5@10s")
+        self.assertEqual(run.resizes[1]["copies"], 1)
+        self.assertLess(length(run.resizes[1]), 2)
+
+    def test_etcd_adds_no_node_while_a_member_is_down(self):
+        for setting, ends_at in ("true", 20), ("false", 5):
+            run = Run(f"etcd:data_size=1MB,strict_reconfig={setting} --crash db/1@2s+18s "
+                      "--change nodes=4@5s")
+            self.assertAlmostEqual(run.resizes[0]["to"], ends_at + 0.5, delta=0.5)
 
     def test_a_later_size_cancels_a_copy(self):
         for store in "etcd", "postgres":
@@ -165,6 +181,18 @@ class Leaders(ProgramCase):
                          [(True, 0), (False, 1)])
         self.assertEqual(run.result["checks"]["convergence"]["verdict"], "valid")
 
+    def test_a_promoted_replica_takes_a_new_node_while_the_old_primary_is_dead(self):
+        run = Run("postgres:failover=none,data_size=1MB --crash db/0@2s+10m "
+                  "--change leader=db/1@5s --change nodes=4@10s")
+        self.assertLess(length(run.resizes[0]), 3)
+
+    def test_a_new_host_takes_over_the_shards_that_it_has(self):
+        """The second host of a zone has half of the 36 ranges, which another zone leads."""
+        run = Run("cockroachdb:data_size=1MB --change nodes=4@1s --change leader=us-east-1/b@15s "
+                  "--change leader=db/3@20s")
+        self.assertEqual(run.moves[1]["switchovers"], 18)
+        self.assertLess(length(run.moves[1]), 1)
+
     def test_a_promotion_in_a_partition_splits_the_brain(self):
         """The old primary takes its region's 25 writes/s for the 12 s of the partition."""
         run = Run("postgres:failover=none --regions 2 --writes 100% --partition region@5s+12s "
@@ -176,9 +204,10 @@ class Leaders(ProgramCase):
                   "--change leader=db/2@11s", "70s")
         self.assertEqual((run.lost, run.moves[0]["promoted"]), (0, False))
 
-    def test_one_shard_can_switch_over_alone(self):
-        run = Run("mongodb --shards 2 --change leader=db.1/2@5s")
-        self.assertEqual((run.moves[0]["switchovers"], run.store["leader_changes"]), (1, 1))
+    def test_each_shard_can_switch_over_alone(self):
+        run = Run("mongodb --shards 3 --change leader=db.1/2@5s --change leader=db.2/1@5s")
+        self.assertEqual([each["switchovers"] for each in run.moves], [1, 1])
+        self.assertEqual(run.store["leader_changes"], 2)
 
     def test_a_store_that_needs_a_majority_promotes_nobody(self):
         for store in "etcd", "mongodb":
@@ -200,6 +229,7 @@ class Elsewhere(ProgramCase):
                 ("etcd:non_voting=db/2 --change leader=db/2", "a learner cannot lead"),
                 ("postgres --change leader=db/3@5s --change nodes=4@9s", "no node in"),
                 ("postgres --change nodes=2@5s --change leader=db/2@9s", "no node in"),
+                ("postgres --change nodes=3@5s --change leader=db/4@9s", "no node in"),
                 ("postgres:acks=2 --change nodes=2", "there are 1 followers"),
                 ("cockroachdb --change nodes=2", "do not fit on 2 hosts"),
                 ("cockroachdb --change nodes=5 --change shards=40", "cannot change together"),

@@ -38,7 +38,7 @@ Lock::Lock(const FailoverContext& context) : FailoverProtocol(context) {
 
 void Lock::started(bool first_boot) {
   if (has_session()) spawn(keep_session());
-  if (parameters_.min_acks && *parameters_.acks > 0) spawn(renew_member_key());
+  if (parameters_.min_acks && group.members().acks() > 0) spawn(renew_member_key());
   if (first_boot) return;
   if (*parameters_.failsafe_mode && lock_.holder != self()) promise_not_to_compete();
   if (is_own() && !parameters_.restarts_empty()) spawn(hold_while_starting());
@@ -64,7 +64,7 @@ Task<Vote> Lock::vote(EndpointId candidate, VoteRequest request) {
   const bool outranks = request.end == writer.persisted_end() && !request.switchover &&
                         group.own().preferred && !group.member(candidate).preferred;
   bool objects = request.end < writer.persisted_end();
-  if (objects ? *parameters_.acks == 0 : outranks || (store_ && leadership.leading())) {
+  if (objects ? group.members().acks() == 0 : outranks || (store_ && leadership.leading())) {
     if (!replica.may_lead()) co_return Vote{term, true};
     objects = co_await reaches_store(poll_timeout() / 4);
   }
@@ -208,7 +208,7 @@ Task<> Lock::compete() {
   const bool reaches = co_await reaches_store(store_timeout());
   if (!reaches || !may_compete()) co_return;
   // Without synchronous standbys, the operator's candidate is promoted whatever it lacks.
-  const bool is_forced = lock_.candidate == self() && *parameters_.acks == 0;
+  const bool is_forced = lock_.candidate == self() && group.members().acks() == 0;
   if (lags_too_far() && !is_forced) {
     if (std::exchange(lagged_in_, term) != term) emit(promotion_refused);
     co_return;
@@ -236,7 +236,7 @@ Task<> Lock::compete() {
 /// Whether a power loss undid this node's promotion before it had named a synchronous standby. No
 /// other node may lead then, and Patroni promotes the holder whatever the others' logs contain.
 bool Lock::resumes_promotion() const {
-  return is_own() && *parameters_.acks > 0 && lock_.standbys.empty() && disk().member.get() &&
+  return is_own() && group.members().acks() > 0 && lock_.standbys.empty() && disk().member.get() &&
          parameters_.durability == Durability::fsync && has_lost_own_writes(self(), log());
 }
 
@@ -265,7 +265,7 @@ bool Lock::has_every_write(const std::vector<EndpointId>& compared) const {
     return each == self() || std::ranges::count(compared, each) > 0;
   };
   if (volume_) return volume_->can_recover();
-  if (*parameters_.acks == 0 || heir_of_ == lock_.term || resumes_promotion()) return true;
+  if (group.members().acks() == 0 || heir_of_ == lock_.term || resumes_promotion()) return true;
   if (is_known(lock_.holder) && !has_lost_own_writes(self(), log())) return true;
   if (compared.size() + 1 == group.members().count(&Member::has_data)) return true;
   const auto known = static_cast<std::size_t>(std::ranges::count_if(lock_.standbys, is_known));

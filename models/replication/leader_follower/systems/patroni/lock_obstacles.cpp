@@ -130,7 +130,7 @@ Obstacle Lock::as_candidate(const Inquiry& inquiry) const {
   if (!has_every_write(reached)) return {&may_lack_writes, "acks", "0", self()};
   for (const EndpointId each : reached) {
     const FailoverProtocol& other = *peer(inquiry, each);
-    if (*parameters_.acks > 0 && !other.replica.may_lead() &&
+    if (group.members().acks() > 0 && !other.replica.may_lead() &&
         other.writer.persisted_end() > writer.persisted_end())
       return {&standby_barred, "promote_in", "", each};
   }

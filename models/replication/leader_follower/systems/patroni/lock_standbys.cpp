@@ -77,7 +77,7 @@ void Lock::record_standbys(Time asked) {
   const auto answers = [&](const Follower& each) {
     return each.has_data && each.contact >= recently;
   };
-  if (acks_ == 0 && *parameters_.acks > 0 && std::ranges::none_of(followers, answers))
+  if (acks_ == 0 && group.members().acks() > 0 && std::ranges::none_of(followers, answers))
     emit(went_on_alone);
   lock_.acks = lock_.standbys.size();
   commit_at_renewal_ = replica.committed();
