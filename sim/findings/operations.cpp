@@ -8,7 +8,9 @@ namespace {
 
 /// `is_lossless` says that the store lost no acknowledged write in the whole run.
 std::string toll_text(const summary::Resharding& move, bool is_lossless) {
-  if (!(move.before.p99 > 0 && move.during.p99 > 0)) return "";
+  // Failures that began before the operation are not its cost.
+  const bool was_failing = move.before.failed > 0 && move.during.failed > 0;
+  if (was_failing || !(move.before.p99 > 0 && move.during.p99 > 0)) return "";
   return fmt::format(
       "Meanwhile p99 latency was {} ({} before), and {} failed{}.",
       wording::duration(move.during.p99), wording::duration(move.before.p99),
@@ -39,7 +41,9 @@ struct Resized {
                              : "about " + wording::rounded(state.capacity, 2) + " requests/s";
     };
     const auto is_known = [](const auto& state) { return state.saturated || state.capacity > 0; };
-    if (move.unused) return "Clients sent the new nodes no requests, so they add no capacity.";
+    if (move.unused)
+      return "The new nodes add no capacity, since clients kept to their servers (read_from, "
+             "client).";
     if (!is_known(move.before) || !is_known(move.after)) return "";
     constexpr double noise = 1.15;
     const double ratio = move.after.capacity / move.before.capacity;

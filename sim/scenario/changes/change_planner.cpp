@@ -436,7 +436,13 @@ class ChangePlanner {
   void resize(std::uint32_t position, const ChangeDraft::Assignment& set) {
     const auto nodes = rollouts_[position].resize(set.value);
     if (!nodes) return;
-    if (scenario_.services[position].initial_size) return reshard(position, set);
+    const bool is_ring = scenario_.services[position].initial_size.has_value();
+    if (is_ring && nodes->after == nodes->before && crashes_before(scenario_, draft_->at)) {
+      return reading_.problem(
+          set.value.pointer, R"(a ring does not replace a dead node with a new host (for an empty )"
+                             R"(node in its place, crash it with "disk": "lost"))");
+    }
+    if (is_ring) return reshard(position, set);
     Change::Step& of_service = step(position);
     of_service.nodes = nodes->after;
     of_service.pace = pace_of(*draft_, scenario_, scenario_.services[position]);

@@ -15,6 +15,12 @@ bool is_operable(const ServiceSettings& service) {
   return implements(*service.model, Operable::interface_name);
 }
 
+bool crashes_before(const Scenario& scenario, Time at) {
+  return std::ranges::any_of(scenario.faults, [&](const FaultSettings& each) {
+    return each.at < at && std::holds_alternative<CrashFault>(each.fault);
+  });
+}
+
 std::optional<std::size_t> spare_for_orders(const Reading& reading, const std::string& service,
                                             const char* key, std::size_t size) {
   const std::set<std::size_t> sizes = sizes_set(reading, service, key);
@@ -100,10 +106,8 @@ std::optional<StoreOrder> StoreOrders::read_leader(const Located& value, Time at
   order.may_lead.resize(store_.hosts.size());
   const std::size_t nodes = store_.nodes_each();
   // After a crash, and where replicas move between hosts, any node may be a member.
-  const bool has_crashes = std::ranges::any_of(reading_.scenario.faults, [&](const auto& each) {
-    return each.at < at && std::holds_alternative<CrashFault>(each.fault);
-  });
-  const bool is_unknown = has_resized_ && (has_crashes || store_.shards_share_process);
+  const bool is_unknown =
+      has_resized_ && (crashes_before(reading_.scenario, at) || store_.shards_share_process);
   const std::size_t members = is_unknown ? nodes : replicas_;
   // A region or a zone is for all shards. A host or a node is for the shards that it has.
   order.is_site = !reading_.scenario.topology.zones_of(*place).empty();

@@ -15,6 +15,7 @@ namespace faultline {
 inline constexpr std::size_t max_roster_size = 64;
 
 bool is_operable(const ServiceSettings& service);
+bool crashes_before(const Scenario& scenario, Time at);
 
 /// How many nodes or hosts a store of `size` needs beyond those, for the changes of its `key`.
 /// There is no number if no change sets that key.

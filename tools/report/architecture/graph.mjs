@@ -167,7 +167,8 @@ export function graphOf(architecture, alsoCalls = () => [], labels = {}, result 
     ...workloads.flatMap(([, workload]) => workload.regions),
   ]);
   const oneRegion = regions.size === 1;
-  const boxes = new Map(services.map(([name, each]) => [name, serviceBox(name, each, oneRegion, result?.services[name])]));
+  const boxes = new Map(services.map(([name, each]) =>
+    [name, serviceBox(name, each, oneRegion, result?.services[name])]));
   const boxOf = (/** @type {string} */ name) => /** @type {ServiceBox} */ (boxes.get(name));
   const callers = [
     ...[...groupBy(workloads, ([, {target}]) => target)].map(([target, members]) => ({

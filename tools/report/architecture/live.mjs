@@ -172,7 +172,8 @@ class LiveDiagram {
 /** @type {(run: Run | null, excerpt: Excerpt, frame: import('./layout.mjs').Size) => boolean} */
 export function fitsIn(run, {hidden, labels}, frame) {
   if (!run?.architecture) return false;
-  const graph = graphOf(run.architecture, run.result ? calleesIn(run.result) : undefined, labels, run.result);
+  const callees = run.result ? calleesIn(run.result) : undefined;
+  const graph = graphOf(run.architecture, callees, labels, run.result);
   const markup = new LiveMarkup(planOf(run.architecture));
   return diagram(markup, without(graph, hidden), {name: '', caption: false})(frame).zoom >= 1;
 }

@@ -9,7 +9,8 @@ export const staysOf = ({services, events = [], diagnosis}) =>
     membership.map((/** @type {any} */ {node, joined, left}) => {
       const caughtUp = events.find((/** @type {any} */ e) => e.node === node && e.event === 'caught up' && e.at >= joined);
       // The list of events may end early. The node is then ready when the whole resize is.
-      const resize = diagnosis?.sharding?.[name]?.reshardings?.find((/** @type {any} */ {to}) => to > joined);
+      const resize = diagnosis?.sharding?.[name]?.reshardings
+        ?.find((/** @type {any} */ {to}) => to > joined);
       const ready = joined === undefined ? 0 : (caughtUp?.at ?? resize?.to ?? Infinity);
       return {node, from: joined ?? 0, ready, to: left ?? Infinity};
     }),

@@ -224,6 +224,7 @@ class Elsewhere(ProgramCase):
                 ("zookeeper --change leader=db/1", "no command that hands over"),
                 ("dynamodb --change nodes=5", "managed service"),
                 ("cassandra --change leader=db/1", "has no leader"),
+                ("cassandra --crash db/1@5s+60s --change nodes=3@9s", "does not replace"),
                 ("multi_paxos --change leader=db/1", "no operator can change"),
                 ("mongodb:witnesses=db/2 --change leader=db/2", "a witness has no data"),
                 ("etcd:non_voting=db/2 --change leader=db/2", "a learner cannot lead"),

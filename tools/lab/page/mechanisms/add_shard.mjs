@@ -97,7 +97,9 @@ async function addShard(run, store, lane) {
   const router = store.unit === 'shard' ? routerOf(run, store.service) : undefined;
   const at = timeText(state.time.value);
   const [pointer, size] = [`/services/${store.service}/${store.unit}s`, store.reshardings[0]?.before];
-  const edits = router ? joinBehind(router, store, at) : resize(pointer, size ?? store.names.length, 1, at);
+  const edits = router
+    ? joinBehind(router, store, at)
+    : resize(pointer, size ?? store.names.length, 1, at);
   let end = secondsOf(at, 0) < duration ? duration : Math.ceil(1.5 * duration);
   if (end > duration) edits.push([['duration'], `${end}s`]);
   if (!state.editAll(edits)) return;

@@ -74,7 +74,9 @@ function detectionTime({crash, partition}) {
  * @param {(at: number, length: number) => object[]} entries
  * @param {Parameters<typeof editAll>[0]} [others]  These edits belong to the same step of undo.
  */
-export async function strike(list, {share = 0, timer = 0, at = strikeTime()}, entries, others = []) {
+export async function strike(
+  list, {share = 0, timer = 0, at = strikeTime()}, entries, others = [],
+) {
   const needed = Math.max(1, 1.5 * timer);
   const [length, margin] = [Math.max(needed, share * duration.value), Math.min(needed, 5)];
   const fits = at + length + margin <= duration.value;

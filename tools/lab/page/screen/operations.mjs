@@ -16,7 +16,8 @@ async function offered(service, node, signal) {
   if (model !== 'raft' && model !== 'leader_follower') return [];
   const at = () => timeText(strikeTime());
   const pointer = (/** @type {string} */ key) => pointerOf(['services', service, key]);
-  /** Only the engine knows all the reasons for which a store refuses. @param {Operation[2]} edits */
+  // Only the engine knows all the reasons for which a store refuses.
+  /** @param {Operation[2]} edits */
   const isAccepted = (edits) => tool('validate', jobOf(withEdits(edits())), {signal}).then(() => true, () => false);
   const ofHosts = !node && hosts && (await isAccepted(() => resize(pointer('hosts'), hosts, 1, at())));
   const [key, size] = ofHosts ? ['hosts', hosts] : ['nodes', members ?? nodes.length / copies];
@@ -34,7 +35,8 @@ async function offered(service, node, signal) {
 export function Operations({service, node}) {
   const [run, at] = [lastResult.value, strikeTime()];
   const earlierChanges = run?.result.faults.filter((/** @type {any} */ {from}) => from <= at).length;
-  const {value = []} = useTask(({signal}) => offered(service, node, signal), [run, service, node, earlierChanges]);
+  const {value = []} = useTask(
+    ({signal}) => offered(service, node, signal), [run, service, node, earlierChanges]);
   const role = node && run?.frames.findLast(({from, roles}) => from <= at && roles[node])?.roles[node];
   return (!node || role === 'up') && value.map((/** @type {Operation} */ [label, title, edits]) =>
     html`<button title=${title} onClick=${() => strike('changes', {timer: 5}, () => [], edits())}>${label}</button>`);
