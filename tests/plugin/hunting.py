@@ -17,8 +17,10 @@ COMPILER = sys.argv[1:]
 RAFT = {"duration": "6s", "services": {"db": {"model": "raft", "durability": "write"}},
         "workloads": {"c": {"target": "db", "arrivals": {"poisson": "60/s"},
                             "keys": {"count": 10}}}}
-# The seeds that break each invariant were found with this latency between zones.
+# The seeds that break each invariant were found with this latency between zones, and those of Raft
+# with these kinds of fault.
 SEEDS_LATENCY = "mixture(0.95:uniform(0.88ms,1.08ms),0.05:1ms+exponential(2ms))"
+SEEDS_FAULTS = "crash,partition,pause,loss,power_loss,restart,delay,duplicate,retry"
 HASTY_RAFT = "raft:pre_vote=false,election_timeout_min=300ms,election_timeout_max=302ms"
 
 
@@ -65,6 +67,8 @@ class Hunting(unittest.TestCase):
             with self.subTest(name):
                 hunt = (f"hunt {protocol} --seed {seed} --max-shrink-runs 1 --out inside.json "
                         f"--set zone_latency={SEEDS_LATENCY}")
+                if protocol == "raft":
+                    hunt += f" --faults {SEEDS_FAULTS}"
                 for line in hunt, "run inside.json":
                     done = call(*line.split(), "--plugin", "./p.so", status=1,
                                 env={**os.environ, "PLANTED_BUG": bug})

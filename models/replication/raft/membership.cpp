@@ -104,7 +104,7 @@ Task<> Raft::change_members(Members target) {
     goal = log().last();
     for (std::uint32_t server = 0; server < followers_.size(); ++server) {
       while (!has_caught_up(server)) {
-        co_await sleep(std::min(parameters_.heartbeat, catch_up_poll));
+        co_await sleep(roster().is_fixed() ? parameters_.heartbeat : catch_up_poll);
         if (!leads(term) || !membership_.is_changing(change)) co_return;
       }
     }

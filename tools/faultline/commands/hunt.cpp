@@ -69,6 +69,8 @@ std::string hunt_result_text(const HuntResult& result) {
     text = fmt::format("the smallest failing scenario has {}{}\n",
                        faults_in_words(*result.smallest), faults.empty() ? "" : ":");
     for (const Json& fault : faults) text += layout::wrap("  ", hunted_fault_text(fault), 4);
+    for (const Json& change : result.smallest->value("changes", Json::array()))
+      text += layout::wrap("", "and a change " + hunted_fault_text(change), 4);
   } else {
     text = headline_of(result) + (result.undecided > 0 ? "\n" : " (try more with --seeds)\n");
   }

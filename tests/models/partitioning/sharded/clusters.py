@@ -292,7 +292,7 @@ class BadInput(Case):
     def test_changes(self):
         for db, key, to, text in ((MONGO, "shards", 0, "from 1 to"),
                                   ({"preset": "mongodb"}, "shards", 2, "not sharded"),
-                                  (MONGO, "nodes", 5, "would have to move"),
+                                  (MONGO, "hosts", 12, "does not move replicas"),
                                   (RING, "nodes", 2, "too few for 3 replicas")):
             self.refused(store(db, changes=sizes(to, key=key)),
                          f"/changes/0/set/~1services~1db~1{key}", text)

@@ -247,7 +247,7 @@ class BadInput(Case):
                 (setting("/services/app/threads", 0), "/changes/0/set/~1services~1app~1threads"),
                 (setting("/services/app/queue", 5), "no effect without a thread pool"),
                 (setting("/services/app/cold_for", "1s"), "cannot change during a run"),
-                (setting("/services/db/nodes", 5), "would have to move"),
+                (setting("/services/db/nodes", 65), "from 1 to 64"),
                 (setting("/duration", "5s"), "only a parameter of a service or a workload"),
                 (deploy(strategy="recreate", max_surge=1), "replaces all nodes at once"),
                 (deploy(max_unavailable=0, max_surge=0), "no node could ever be replaced"),
@@ -274,8 +274,8 @@ class BadInput(Case):
             with self.subTest(store, change=change):
                 self.assertIn("acts only at the start",
                               self.call("validate", store, "--change", change, status=2))
-        self.assertIn("change promote_in",
-                      self.call("validate", "postgres", "--change", "leader=db/1", status=2))
+        self.assertIn('change "leader"', self.call("validate", "postgres", "--change",
+                                                   "preferred_leader=db/1", status=2))
         for store, change in ("mongodb", "leader=db/1"), ("autoscaler", "min_size=6"):
             self.call("validate", store, "--change", change)
 
