@@ -10,12 +10,12 @@ namespace {
 std::string toll_text(const summary::Resharding& move, bool is_lossless) {
   // Failures that began before the operation are not its cost.
   const bool was_failing = move.before.failed > 0 && move.during.failed > 0;
-  if (was_failing || !(move.before.p99 > 0 && move.during.p99 > 0)) return "";
-  return fmt::format(
-      "Meanwhile p99 latency was {} ({} before), and {} failed{}.",
-      wording::duration(move.during.p99), wording::duration(move.before.p99),
-      move.during.failed > 0 ? wording::counted(move.during.failed, "request") : "no request",
-      is_lossless ? ". No acknowledged write was lost" : "");
+  const std::string text = was_failing ? "" : text_during_move(move);
+  return is_lossless && !text.empty() ? text + " No acknowledged write was lost." : text;
+}
+
+const char* interruption_of(const summary::Resharding& move) {
+  return move.superseded.known() ? "the next change came" : "the run ended";
 }
 
 struct Resized {
@@ -36,30 +36,20 @@ struct Resized {
   }
 
   std::string capacity_text() const {
-    const auto about = [](const summary::Resharding::State& state) {
-      return state.saturated ? "exceeded"
-                             : "about " + wording::rounded(state.capacity, 2) + " requests/s";
-    };
-    const auto is_known = [](const auto& state) { return state.saturated || state.capacity > 0; };
     if (move.unused)
       return "The new nodes add no capacity, since clients kept to their servers (read_from, "
              "client).";
-    if (!is_known(move.before) || !is_known(move.after)) return "";
     constexpr double noise = 1.15;
-    const double ratio = move.after.capacity / move.before.capacity;
-    if (ratio < noise && ratio > 1 / noise)
-      return "Its capacity stayed at " + about(move.before) + ".";
-    return fmt::format("Its capacity was {} before, and {} after.", about(move.before),
-                       about(move.after));
+    return capacities_around_move(move, noise);
   }
 
   Finding text() const {
-    if (move.after.size == move.before.size && !(move.copies > 0)) {
-      return {.harm = fmt::format("The service {} had {} at {:.4g} s, and none was replaced.",
-                                  service, wording::counted(move.after.size, "node"), move.from)};
-    }
     const std::string after = wording::counted(move.after.size, "node");
     const bool replaces = move.before.size == move.after.size;
+    if (replaces && !(move.copies > 0)) {
+      return {.harm = fmt::format("The service {} had {} at {:.4g} s, and none was replaced.",
+                                  service, after, move.from)};
+    }
     const std::string change = replaces
                                    ? "replace its dead nodes"
                                    : fmt::format("go from {:g} to {}", move.before.size, after);
@@ -74,9 +64,9 @@ struct Resized {
       if (!move.small_rack.empty()) found.caveats += wording::sentence(uneven_move_text(move));
       return found;
     }
-    found.harm = fmt::format(
-        "The service {} began to {} at {:.4g} s, and had not finished when {}.", service, change,
-        move.from, move.superseded.known() ? "the next change came" : "the run ended");
+    found.harm =
+        fmt::format("The service {} began to {} at {:.4g} s, and had not finished when {}.",
+                    service, change, move.from, interruption_of(move));
     if (move.would_end.known()) {
       found.cause = fmt::format("It had copied {} of {}, and would take {} in all (data_size).",
                                 wording::percent(move.progress), wording::bytes(move.bytes),
@@ -95,9 +85,8 @@ struct LeaderMoved {
   Finding text() const {
     Finding found{.harm = "", .chart = "latency"};
     if (!move.to.known()) {
-      found.harm =
-          fmt::format("The leadership of {} had not moved to {} when {}.", service, move.place,
-                      move.superseded.known() ? "the next change came" : "the run ended");
+      found.harm = fmt::format("The leadership of {} had not moved to {} when {}.", service,
+                               move.place, interruption_of(move));
     } else if (move.promoted) {
       found.harm = fmt::format(
           "The operator promoted {} as it was, since it reached no leader. It led {} from {:.4g} "

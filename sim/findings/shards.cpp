@@ -6,16 +6,16 @@ namespace {
 
 using wording::whole_percent;
 
+std::string capacity_in_state(const summary::Resharding::State& state) {
+  if (state.saturated) return "exceeded";
+  return state.capacity > 0 ? "about " + wording::rounded(state.capacity, 2) + " requests/s" : "";
+}
+
 struct Resharded {
   std::string service;
   summary::Resharding move;
   Measured bytes, redirects;
   FAULTLINE_FINDING("resharding", service, move, bytes, redirects)
-
-  static std::string capacity_of(const summary::Resharding::State& state) {
-    if (state.saturated) return "exceeded";
-    return state.capacity > 0 ? "about " + wording::rounded(state.capacity, 2) + " requests/s" : "";
-  }
 
   std::string unfinished(const std::string& change, const std::string& moved) const {
     const std::string began = fmt::format("The service {} began to go {}", service, change);
@@ -50,15 +50,8 @@ struct Resharded {
     if (move.ring_delay > 0.2 * move.length())
       found.cause += fmt::format("Of that time, {} are waits for gossip (ring_delay).",
                                  wording::duration(move.ring_delay));
-    if (move.before.p99 > 0 && move.during.p99 > 0) {
-      found.caveats = fmt::format(
-          "Meanwhile p99 latency was {} ({} before), and {} failed.",
-          wording::duration(move.during.p99), wording::duration(move.before.p99),
-          move.during.failed > 0 ? wording::counted(move.during.failed, "request") : "no request");
-    }
-    if (!capacity_of(move.before).empty() && !capacity_of(move.after).empty())
-      found.caveats += fmt::format("Its capacity was {} before, and {} after.",
-                                   capacity_of(move.before), capacity_of(move.after));
+    found.caveats = text_during_move(move);
+    found.caveats += capacities_around_move(move);
     if (move.interrupted)
       found.caveats += "This assumes that the migration resumes by itself after a fault.";
     if (redirects > 0)
@@ -133,6 +126,23 @@ std::string why_hot(const summary::HotShard& hot) {
 }
 
 }  // namespace
+
+std::string text_during_move(const summary::Resharding& move) {
+  if (!(move.before.p99 > 0 && move.during.p99 > 0)) return "";
+  return fmt::format(
+      "Meanwhile p99 latency was {} ({} before), and {} failed.",
+      wording::duration(move.during.p99), wording::duration(move.before.p99),
+      move.during.failed > 0 ? wording::counted(move.during.failed, "request") : "no request");
+}
+
+std::string capacities_around_move(const summary::Resharding& move, double noise) {
+  const std::string before = capacity_in_state(move.before);
+  const std::string after = capacity_in_state(move.after);
+  if (before.empty() || after.empty()) return "";
+  const double ratio = move.after.capacity / move.before.capacity;
+  if (ratio < noise && ratio > 1 / noise) return "Its capacity stayed at " + before + ".";
+  return fmt::format("Its capacity was {} before, and {} after.", before, after);
+}
 
 std::string uneven_move_text(const summary::Resharding& move) {
   const double needed =

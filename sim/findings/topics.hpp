@@ -65,6 +65,10 @@ std::string with_setting(const T& event) {
   return event.text + (event.setting.empty() ? "" : " (" + event.setting + ")");
 }
 Findings findings_of_operations(const Summary& run);
+/// Tells the latency and the failures during a move. It is empty if they were not measured.
+std::string text_during_move(const summary::Resharding& move);
+/// Tells the capacity before and after a move. Two within a factor of `noise` count as the same.
+std::string capacities_around_move(const summary::Resharding& move, double noise = 1);
 /// Says why the keys did not simply spread evenly, as a clause. Otherwise it is empty.
 std::string uneven_move_text(const summary::Resharding& move);
 /// `affected`: whom the episode hit, if not all.

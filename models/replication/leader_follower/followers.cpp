@@ -36,16 +36,10 @@ void Followers::follow_group() {
 }
 
 std::size_t Followers::required_acks() const {
+  if (parameters_.replication == Replication::asynchronous) return 0;
   std::size_t acks = group_.members().acks();
-  switch (*parameters_.replication) {
-    case Replication::asynchronous:
-      return 0;
-    case Replication::semi_synchronous:
-      if (flawed(Flaw::acknowledges_early)) --acks;  // the flaw: almost as many
-      break;
-    case Replication::synchronous:
-      break;
-  }
+  if (parameters_.replication == Replication::semi_synchronous && flawed(Flaw::acknowledges_early))
+    --acks;  // the flaw: almost as many
   // Availability: whoever cannot be reached is not waited for.
   return parameters_.available() ? std::min<std::size_t>(acks, standing().following - 1) : acks;
 }

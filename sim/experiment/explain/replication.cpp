@@ -14,6 +14,11 @@
 namespace faultline::explain {
 namespace {
 
+/// Spare nodes that a change may add later do not count.
+std::size_t first_members(const ServiceSettings& service) {
+  return service.copies * service.members_each();
+}
+
 constexpr const char* new_site = "third-site";
 
 /// All hosts of a service on two sites, except the last one of the larger site.
@@ -44,7 +49,7 @@ Intervention at_new_site(const ServiceSettings& service, const Scenario& scenari
   for (const std::string& region : scenario.topology.regions) {
     links.push_back({{"between", Json::array({region, new_site})}, {"latency", latency}});
   }
-  const bool moves = (service.copies * service.members_each()) % 2 == 1;
+  const bool moves = first_members(service) % 2 == 1;
   Intervention change{
       fmt::format("a member of {} {} a third site", service.name, moves ? "moved to" : "at")};
   change.risk = "needs a third site, for which commits may wait";
@@ -65,8 +70,8 @@ Intervention at_new_site(const ServiceSettings& service, const Scenario& scenari
           {pointer_to(std::string("/") + group, name) + "/" + key, places});
     }
   }
-  change.assignments.push_back({pointer_to("/services", service.name) + "/nodes",
-                                (service.copies * service.members_each()) | 1U});
+  change.assignments.push_back(
+      {pointer_to("/services", service.name) + "/nodes", first_members(service) | 1U});
   return change;
 }
 
@@ -92,7 +97,7 @@ std::vector<Intervention> more_voters(const ServiceSettings& service, const Scen
       member_at(file, {"topology", "regions"}).is_object()) {
     changes.push_back(at_new_site(service, scenario, file));
     const auto* witnesses = find_role(service.model->parameters(), ParameterInfo::Role::witnesses);
-    if (witnesses != nullptr && (service.copies * service.members_each()) % 2 == 0) {
+    if (witnesses != nullptr && first_members(service) % 2 == 0) {
       Intervention witness = changes.front();
       witness.subject = fmt::format("a witness of {} at a third site", service.name);
       witness.cure = witness.subject;
@@ -102,7 +107,7 @@ std::vector<Intervention> more_voters(const ServiceSettings& service, const Scen
       changes.push_back(std::move(witness));
     }
   }
-  const std::size_t next_odd = ((service.copies * service.members_each()) + 1) | 1U;
+  const std::size_t next_odd = (first_members(service) + 1) | 1U;
   changes.push_back(resized(service, next_odd, scenario, file));
   changes.back().cure = changes.back().subject;
   changes.back().risk = declared_price(service.model->name(), "nodes");

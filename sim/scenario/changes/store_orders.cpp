@@ -118,11 +118,12 @@ std::optional<StoreOrder> StoreOrders::read_leader(const Located& value, Time at
     refusal = fmt::format(
         R"({} has no node in "{}" at that time (name a place where it has one))",
         order.is_site ? name_of_copy(store_.name, store_.copies, copy) : store_.name, *place);
+    const ServiceView group = preview(reading_, store_, copy);
     for (std::uint32_t number = 0; number < members; ++number) {
       if (std::ranges::count(hosts, store_.hosts[copy * nodes + number]) == 0) continue;
       std::optional<std::string> own;
       for (const ScenarioRules* rules : reading_.registry.rules()) {
-        if (!own) own = rules->refuse_leader(store_, preview(reading_, store_, copy), number);
+        if (!own) own = rules->refuse_leader(store_, group, number);
       }
       order.may_lead[copy * nodes + number] = !own;
       if (refusal) refusal = own;
