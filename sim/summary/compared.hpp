@@ -61,7 +61,7 @@ struct TypedSetting {
 };
 using TypedSettings = std::vector<TypedSetting>;
 
-/// Of scenarios as run. Of services with different models, only the parameters that all have.
+/// Compares scenarios as run. Services with different models are compared by common parameters.
 /// With `by_element`, lists of objects that are equally long are compared element by element.
 std::vector<DifferingSetting> differing_settings(std::vector<Json> scenarios,
                                                  bool by_element = false);

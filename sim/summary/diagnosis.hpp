@@ -1,6 +1,7 @@
-// The diagnosis of a run as its result records it (docs/reference/output/results.md). Members
-// marked "derived" are not in that file: read_summary() takes them from other parts of the result,
-// so that a limit or an episode can be told without it.
+// The diagnosis of a run as its result records it (docs/reference/output/diagnosis.md). A record's
+// `blanks` are the keys that the file has even if they hold nothing. Members marked "derived" are
+// not in that file: read_summary() takes them from other parts of the result, so that a limit or an
+// episode can be told without it.
 #pragma once
 
 #include <optional>
@@ -47,11 +48,15 @@ struct Basis {
 struct SettingRef {
   std::string group, of, name, role, remedy;
   FAULTLINE_FIELDS(group, of, name, role, remedy)
+  static constexpr auto blanks = R"({"remedy": ""})";
+
+  bool operator==(const SettingRef&) const = default;
 };
 
 struct HotShard {
   std::string shard, reason;
-  Measured shards, requests, keys, shards_with_new_keys, key, key_requests;
+  Count shards, shards_with_new_keys, key;
+  Measured requests, keys, key_requests;
   bool has_transactions = false;  ///< It is derived. Such a store cannot salt its keys.
   FAULTLINE_FIELDS(shard, reason, shards, requests, keys, shards_with_new_keys, key, key_requests)
 };
@@ -73,9 +78,12 @@ struct Limit {
     std::string workload, kind;
     Measured share, share_of_requests;
     FAULTLINE_FIELDS(workload, kind, share, share_of_requests)
+    static constexpr auto blanks = R"({"workload": null, "kind": null})";
   };
   std::string resource, noun, of, to;
-  Measured capacity, utilisation, on, out_of, elsewhere, waiting, refused, cold_factor;
+  Count on, out_of, refused;
+  Measured capacity, utilisation, elsewhere, waiting, cold_factor;
+  Measured share;  ///< It explains this share of the time or of the failures.
   Measured load, from, until, saturates_at;
   bool saturated = false, resized = false;
   Names shared_with, rests_on;
@@ -87,7 +95,10 @@ struct Limit {
   bool has_room = false;  ///< derived: on average it was not busy enough to be a bottleneck
   FAULTLINE_FIELDS(resource, noun, of, to, capacity, utilisation, on, out_of, elsewhere, waiting,
                    refused, cold_factor, load, from, until, saturates_at, saturated, resized,
-                   shared_with, rests_on, user, settings, basis, hot_shard, lock_hold, has_room)
+                   shared_with, rests_on, user, settings, basis, hot_shard, lock_hold, has_room,
+                   share)
+  static constexpr auto blanks = R"({"to": null, "saturated": false, "shared_with": [],
+      "share": null, "user": null, "settings": []})";
 
   bool is_same(const Limit& other) const {
     return of == other.of && resource == other.resource && to == other.to;
@@ -103,6 +114,7 @@ struct Fault {
   Names services, hosts;
   Measured from, to;
   FAULTLINE_FIELDS(label, fault, kind, what, targets, services, hosts, from, to)
+  static constexpr auto blanks = R"({"what": "", "targets": [], "services": []})";
 
   std::string first_target() const;
   /// The service or region in the name of a target.
@@ -118,10 +130,13 @@ struct Trigger : Fault {
   std::optional<Blame> blame;
   Measured load, usual_load;
   bool late = false;  ///< the harm began long after its faults
-  bool together = false, deploys_errors = false;
-  bool retransmitted = false, heavy_loss = false, datagrams = false;
+  Flag together, clients_in_minority;
+  bool deploys_errors = false, retransmitted = false, heavy_loss = false, datagrams = false;
   FAULTLINE_FIELDS(fault, kind, what, targets, services, from, to, faults, blame, load, usual_load,
-                   late, together, deploys_errors, retransmitted, heavy_loss, datagrams)
+                   late, together, clients_in_minority, deploys_errors, retransmitted, heavy_loss,
+                   datagrams)
+  static constexpr auto blanks = R"({"fault": null, "what": "", "targets": [], "services": [],
+      "to": null, "load": null, "usual_load": null})";
 };
 
 using faultline::SymptomKind;
@@ -133,32 +148,38 @@ struct Symptom {
   };
   SymptomKind kind{};
   std::string metric, text;
-  Measured operations, affected, timed_out, value, usual;
-  Measured outage, outages, outage_from, full_outage, regional_outage;
+  Count operations, affected, timed_out, outages;
+  Measured value, usual, outage, outage_from, full_outage, regional_outage;
   Partial partial_before;
   Names kinds, regions, sides;
   FAULTLINE_FIELDS(kind, metric, text, operations, affected, timed_out, value, usual, outage,
                    outages, outage_from, full_outage, regional_outage, partial_before, kinds,
                    regions, sides)
+  static constexpr auto blanks = R"({"kinds": [], "regions": []})";
 };
 
 /// Why some requests of an episode were not served. Its `text` is the model's own.
 struct Cause {
   std::string service{}, reason{}, text{}, setting{};
-  Measured affected{}, share{};
-  Measured length{};  ///< if it is a stage of an outage
-  FAULTLINE_FIELDS(service, reason, text, setting, affected, share, length)
+  Count affected{};
+  Measured share{};
+  Measured length{};          ///< It is known if the cause is a stage of an outage.
+  Count reached{}, needed{};  ///< They count nodes.
+  FAULTLINE_FIELDS(service, reason, text, setting, affected, share, length, reached, needed)
+  static constexpr auto blanks = R"({"service": "", "setting": "", "length": null})";
 };
 
 /// Where time went, or who said no. Its `kind` is empty if that is not known.
 struct Delay {
   std::optional<DelayKind> kind;
-  std::string of, noun, error;
+  std::string of, resource, noun, error;
   Measured share, seconds;
-  bool at_target = false, several_hops = false;
+  Flag at_target, several_hops;
   Names rests_on;
   std::string waits{};  ///< derived, of a wait for other nodes: "writes wait for 2 replicas"
-  FAULTLINE_FIELDS(kind, of, noun, error, share, seconds, at_target, rests_on, waits, several_hops)
+  FAULTLINE_FIELDS(kind, of, resource, noun, error, share, seconds, at_target, rests_on, waits,
+                   several_hops)
+  static constexpr auto blanks = R"({"resource": null, "noun": null, "error": null})";
 
   /// Whether it explains enough to be named as the cause.
   bool is_decisive() const { return share >= 0.4 && kind != DelayKind::unexplained; }
@@ -166,34 +187,43 @@ struct Delay {
 
 struct Event {
   std::string service, text, setting;
-  Measured at, times;
+  Measured at;
+  Count times;
   FAULTLINE_FIELDS(service, text, setting, at, times)
+  static constexpr auto blanks = R"({"at": null, "setting": ""})";
 };
 
 struct StaleSource {
   StaleKind source = StaleKind::replica;
   std::string of, node, filled_from, because, guarantee;
-  Measured share, lag;
-  bool unacknowledged = false;
-  FAULTLINE_FIELDS(of, source, node, filled_from, because, guarantee, share, lag, unacknowledged)
+  Measured share, lag, behind;
+  Flag unacknowledged;
+  FAULTLINE_FIELDS(of, source, node, filled_from, because, guarantee, share, lag, behind,
+                   unacknowledged)
+  static constexpr auto blanks = R"({"node": null, "filled_from": null, "because": "",
+      "lag": null, "guarantee": null})";
 };
 
 struct BlockedShards {
   std::string service, kind;
-  Measured blocked, of, keys, requests, outage, unavailable;
-  bool could_serve = false, without_leader = false;
-  FAULTLINE_FIELDS(service, kind, blocked, of, keys, requests, outage, unavailable, could_serve,
-                   without_leader)
+  Count blocked, of;
+  Measured keys, requests, outage, outage_from, unavailable;
+  Flag could_serve, without_leader;
+  FAULTLINE_FIELDS(service, kind, blocked, of, keys, requests, outage, outage_from, unavailable,
+                   could_serve, without_leader)
+  static constexpr auto blanks = R"({"kind": null, "requests": null})";
 
-  /// Whether all their keys were out for most of the outage. Elections end one by one.
-  bool were_all_out() const { return !(unavailable < 0.8 * keys); }
+  /// Elections end one by one, so this share of the blocked keys counts as all of them.
+  static constexpr double nearly_all = 0.8;
+  bool were_all_out() const { return !(unavailable < nearly_all * keys); }
   Measured unavailable_keys() const { return were_all_out() ? keys : unavailable; }
 };
 
 struct StoppedNodes {
   std::string of, setting;
-  bool all = false;
+  Flag all;
   FAULTLINE_FIELDS(of, setting, all)
+  static constexpr auto blanks = R"({"setting": ""})";
 };
 
 /// A percentile of latency before the first fault, and in a later phase.
@@ -217,7 +247,8 @@ struct Episode {
     FAULTLINE_FIELDS(name, rate, consumer_rate)
   };
   std::string of;
-  Measured from, to, times, length, in_trials, trials, wasted;
+  Measured from, to, length, wasted;
+  Count times, in_trials, trials;
   bool ongoing = false, metastable = false, no_failover = false;
   Symptom symptom;
   Trigger trigger;
@@ -231,7 +262,7 @@ struct Episode {
   std::optional<BlockedShards> shards;
   std::optional<StoppedNodes> stopped_nodes;
   std::optional<Fault> remedy;
-  bool ended_by_promotion = false;
+  Flag ended_by_promotion;
   std::vector<SettingRef> settings;
   Names assumes, rests_on;
   Guesses guesses;                            ///< derived
@@ -249,6 +280,9 @@ struct Episode {
                    stale, shards, stopped_nodes, remedy, settings, assumes, rests_on, guesses,
                    hot_partition, run_has_faults, outage_elsewhere, hit_other_kinds, from_start,
                    wasted, rise, ended_by_promotion)
+  static constexpr auto blanks = R"({"ongoing": false, "metastable": false, "trigger": null,
+      "reasons": [], "limit": null, "delay": null, "amplifier": null, "events": [], "stale": null,
+      "settings": []})";
 
   bool is(SymptomKind kind) const { return symptom.kind == kind; }
 };
@@ -259,24 +293,29 @@ struct LossCause {
   std::string because;
   bool split_brain = false;  ///< derived
   FAULTLINE_FIELDS(cause, because, split_brain)
+  static constexpr auto blanks = R"({"because": ""})";
 };
 
 struct Conflicts {
   std::string of;
-  Measured affected;
+  Count affected;
   Delay verdict;
   FAULTLINE_FIELDS(of, affected, verdict)
+  static constexpr auto blanks = R"({"verdict": null})";
 };
 
 struct Resharding {
   struct State {
-    Measured size, capacity, p99, failed;
-    bool saturated = false;
-    FAULTLINE_FIELDS(size, capacity, p99, failed, saturated)
+    Count size, served, failed;
+    Measured capacity, p99;
+    Flag saturated;
+    FAULTLINE_FIELDS(size, capacity, p99, served, failed, saturated)
+    static constexpr auto blanks = R"({"capacity": null, "p99": null})";
   };
   std::string unit;
   Measured from, to, moved;
-  bool interrupted = false, by_slot = false;
+  Flag interrupted;
+  bool by_slot = false;
   State before, during, after;
   Measured progress, would_end;  ///< A move has these if the run ended first.
   Measured chunk;                ///< The balancer moves chunks of so many bytes.
@@ -284,18 +323,20 @@ struct Resharding {
   std::string small_rack;        ///< A node in this zone keeps more than its share of a ring.
   Measured small_rack_share;
   // The operator of a store has the units "replica", "host" and "leader", and these fields.
-  Measured copies, bytes;  ///< So many new replicas copy so many bytes in all.
-  Measured superseded;     ///< A later change took its place then.
-  std::string place;       ///< The leaders were to move here.
-  Measured switchovers;
-  bool promoted = false, needed_majority = false;
-  bool unused = false;  ///< The new nodes got no requests.
+  Count copies;
+  Measured bytes;       ///< The new replicas copy so many bytes in all.
+  Measured superseded;  ///< A later change took its place then.
+  std::string place;    ///< The leaders were to move here.
+  Count switchovers;
+  Flag promoted, needed_majority;
+  Flag unused;  ///< The new nodes got no requests.
   bool is_operated() const { return unit != "shard" && unit != "node"; }
   /// The length of a move that outlasts the run is a projection.
   double length() const { return (to.known() ? to : would_end) - from; }
   FAULTLINE_FIELDS(unit, from, to, moved, interrupted, by_slot, before, during, after, progress,
                    would_end, chunk, ring_delay, small_rack, small_rack_share, copies, bytes,
                    superseded, place, switchovers, promoted, needed_majority, unused)
+  static constexpr auto blanks = R"({"to": null})";
 };
 
 struct FanOut {
@@ -316,8 +357,10 @@ struct Sharding {
 /// A bar of a request's waterfall. A call spent the time from `arrived` to `replied` in its node.
 struct Step {
   std::string node, name, error;
-  Measured depth, from, to, arrived, replied;
+  Count depth;
+  Measured from, to, arrived, replied;
   FAULTLINE_FIELDS(node, name, error, depth, from, to, arrived, replied)
+  static constexpr auto blanks = R"({"name": ""})";
 };
 
 /// A class of requests that fared alike.
@@ -328,13 +371,14 @@ struct Path {
   Delay delay;
   std::vector<Step> example;
   FAULTLINE_FIELDS(label, kind, requests, served, p50, cause, delay, example)
+  static constexpr auto blanks = R"({"label": "", "p50": null, "cause": null, "delay": null})";
 };
 
 struct Paths {
   std::string of;
   Measured from, to;
   std::vector<Path> rows;
-  bool by_route = false;  ///< Kinds and places alone would not explain how requests fared.
+  Flag by_route;  ///< Kinds and places alone would not explain how requests fared.
   FAULTLINE_FIELDS(of, from, to, rows, by_route)
 };
 
@@ -348,8 +392,10 @@ struct Diagnosis {
   Named<Sharding> sharding;
   std::optional<Paths> paths;
   std::vector<Event> events;
+  Count episodes_omitted;
   FAULTLINE_FIELDS(bottleneck, busiest, episodes, conflicts, stale, losses, split_brain, sharding,
-                   paths, events)
+                   paths, events, episodes_omitted)
+  static constexpr auto blanks = R"({"bottleneck": null, "episodes": []})";
 };
 
 }  // namespace faultline::summary

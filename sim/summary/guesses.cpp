@@ -4,33 +4,26 @@
 
 #include "sim/components/storage/conditional_write.hpp"
 #include "sim/core/cold_sort.hpp"
+#include "sim/core/lists.hpp"
 #include "sim/scenario/json/overlay.hpp"
 #include "sim/summary/look_up.hpp"
 #include "sim/summary/read.hpp"
+#include "sim/summary/record_json.hpp"
 
 namespace faultline {
 namespace {
 
 using summary::Names;
 
-/// Of a resource or a limit: JSON pointers into the scenario, the most decisive first.
-Names guesses_behind(const Json& subject) {
-  return subject.contains("rests_on") ? subject["rests_on"].get<Names>() : Names();
-}
-
 class GuessMarker {
  public:
   GuessMarker(const Scenario& scenario, const Json& guesses)
       : scenario_(scenario), guesses_(summary::read_guesses(guesses)) {}
 
-  /// Of a limit, or of an entry of "resources" or "bottlenecks".
-  void mark_limit(Json& limit) const {
-    if (!limit.is_object()) return;
-    const std::string of = string_at(limit, {"of"});
-    const std::string to = string_at(limit, {limit.contains("calls") ? "calls" : "to"});
-    const std::string resource = string_at(limit, {"resource"});
-    Names list;
-    add_settings(limit, list);
+  /// Returns the open guesses that size a resource of `of`, which may limit its calls `to` another
+  /// service. The most decisive comes first, after those in `list`.
+  Names behind(const std::string& resource, const std::string& of, const std::string& to,
+               Names list = {}) const {
     if (resource == "cpu") {
       list.insert(list.end(), {service_pointer(of, "cores"), service_pointer(of, "cpu_fraction")});
       // A guessed step is a wait that may be CPU time.
@@ -53,19 +46,27 @@ class GuessMarker {
                                service_pointer(scenario_.services[*source].name, "partitions")});
     }
     if (resource != "partition") list.push_back(service_pointer(of, "nodes"));
-    mark(limit, list);
+    return open_among(list);
   }
 
-  void mark_episode(Json& episode) const {
-    mark_limit(episode["limit"]);
-    mark_delay(episode["delay"]);
-    Names list = guesses_behind(episode["limit"]);
-    add_settings(episode, list);
-    for (const Json& hit : member_at(episode, {"trigger", "services"})) {
-      list.push_back(service_pointer(hit.get<std::string>(), "nodes"));
-    }
+  void mark(std::optional<summary::Limit>& limit) const {
+    if (limit)
+      limit->rests_on = behind(limit->resource, limit->of, limit->to, pointers_to(limit->settings));
+  }
+
+  void mark(summary::Episode& episode) const {
+    mark(episode.limit);
+    // cpu_fraction splits a traced time into work on the CPU and a delay.
+    if (summary::Delay& delay = episode.delay;
+        (delay.kind == DelayKind::work && delay.resource == "cpu") ||
+        (delay.kind == DelayKind::timer && delay.resource == "delay"))
+      delay.rests_on = open_among({service_pointer(delay.of, "cpu_fraction")});
+    Names list = episode.limit ? episode.limit->rests_on : Names();
+    list.append_range(pointers_to(episode.settings));
+    for (const std::string& hit : episode.trigger.services)
+      list.push_back(service_pointer(hit, "nodes"));
     add_timeouts(episode, list);
-    mark(episode, episode["limit"].is_null() ? list : guesses_.with_load(list));
+    episode.rests_on = open_among(episode.limit ? guesses_.with_load(list) : list);
   }
 
  private:
@@ -74,41 +75,28 @@ class GuessMarker {
     return value != nullptr && !value->is_null();
   }
 
-  void mark(Json& subject, const Names& candidates) const {
-    if (const Names open = guesses_.among(candidates).pointers(); !open.empty())
-      subject["rests_on"] = open;
+  Names open_among(const Names& candidates) const { return guesses_.among(candidates).pointers(); }
+
+  static Names pointers_to(const std::vector<summary::SettingRef>& settings) {
+    return collect(settings, [](const summary::SettingRef& each) {
+      return pointer_to("/" + each.group, each.of) + "/" + each.name;
+    });
   }
 
-  /// cpu_fraction splits a traced time into work on the CPU and a delay.
-  void mark_delay(Json& delay) const {
-    const std::string kind = string_at(delay, {"kind"});
-    const std::string resource = string_at(delay, {"resource"});
-    if ((kind == "work" && resource == "cpu") || (kind == "timer" && resource == "delay")) {
-      mark(delay, {service_pointer(string_at(delay, {"of"}), "cpu_fraction")});
-    }
-  }
-
-  static void add_settings(const Json& subject, Names& list) {
-    for (const Json& setting : member_at(subject, {"settings"})) {
-      list.push_back(pointer_to("/" + string_at(setting, {"group"}), string_at(setting, {"of"})) +
-                     "/" + string_at(setting, {"name"}));
-    }
-  }
-
-  /// The timeouts that may have ended the requests of an episode.
-  void add_timeouts(const Json& episode, Names& list) const {
-    const Json& limit = episode.at("limit");
-    const std::string culprit = string_at(episode, {limit.is_null() ? "delay" : "limit", "of"});
-    const std::string delay = limit.is_null() ? string_at(episode, {"delay", "kind"}) : "";
-    const bool refused = number_at(limit, {"refused"}) > 0;
-    const bool timed_out = number_at(episode, {"symptom", "timed_out"}) > 0;
-    if (refused && limit.at("resource") == "connection_pool") {
+  /// Adds the timeouts that may have ended the requests of an episode.
+  void add_timeouts(const summary::Episode& episode, Names& list) const {
+    const auto& limit = episode.limit;
+    const std::string& culprit = limit ? limit->of : episode.delay.of;
+    const std::optional<DelayKind> delay = limit ? std::nullopt : episode.delay.kind;
+    const bool refused = limit && limit->refused > 0;
+    const bool timed_out = episode.symptom.timed_out > 0;
+    if (refused && limit->resource == "connection_pool") {
       const std::string own = service_pointer(culprit, "pool_timeout");
       list.push_back(is_given(own) ? own : service_pointer(culprit, "timeout"));
     }
-    const bool too_slow = string_at(episode, {"symptom", "kind"}) == "errors" && !refused &&
-                          delay != "error" && delay != "refusal";
-    if (timed_out || too_slow || delay == "unreachable") {
+    const bool too_slow = episode.is(SymptomKind::errors) && !refused &&
+                          delay != DelayKind::error && delay != DelayKind::refusal;
+    if (timed_out || too_slow || delay == DelayKind::unreachable) {
       const auto& services = scenario_.services;
       const auto slow = static_cast<std::uint32_t>(
           std::ranges::find(services, culprit, &ServiceSettings::name) - services.begin());
@@ -117,8 +105,7 @@ class GuessMarker {
           list.push_back(service_pointer(services[i].name, "timeout"));
       }
     }
-    if (timed_out)
-      list.push_back(pointer_to("/workloads", string_at(episode, {"of"})) + "/timeout");
+    if (timed_out) list.push_back(pointer_to("/workloads", episode.of) + "/timeout");
   }
 
   const Scenario& scenario_;
@@ -128,16 +115,14 @@ class GuessMarker {
 /// The highest utilisation behind each guessed size, the highest first.
 Json busiest_guesses(const Json& resources) {
   constexpr std::size_t max_listed = 4;
-  std::vector<Json> ranked(resources.begin(), resources.end());
-  cold_sort(ranked, std::greater<>(),
-            [](const Json& each) { return number_at(each, {"utilisation"}); });
+  auto ranked = summary::read_record<std::vector<summary::Limit>>(resources);
+  cold_sort(ranked, std::greater<>(), [](const auto& each) { return each.utilisation.value; });
   Json busiest = Json::object();
-  for (const Json& resource : ranked) {
-    const Names list = guesses_behind(resource);
-    if (list.empty() || busiest.size() == max_listed) continue;
+  for (const summary::Limit& each : ranked) {
+    if (each.rests_on.empty() || busiest.size() == max_listed) continue;
     // The number of nodes is behind every disk and uplink, too.
-    if (list.front().ends_with("/nodes") && resource.at("resource") != "cpu") continue;
-    if (!busiest.contains(list.front())) busiest[list.front()] = resource.at("utilisation");
+    if (each.rests_on.front().ends_with("/nodes") && each.resource != "cpu") continue;
+    busiest.emplace(each.rests_on.front(), each.utilisation.value);
   }
   return busiest;
 }
@@ -156,14 +141,19 @@ void add_guesses(Json& result, const Scenario& scenario) {
   const GuessMarker marker(scenario, guesses);
   for (const char* key : {"resources", "bottlenecks"}) {
     for (Json& of_phase : result[key]) {
-      for (Json& resource : of_phase) marker.mark_limit(resource);
+      for (Json& entry : of_phase) {
+        const Names open =
+            marker.behind(string_at(entry, {"resource"}), string_at(entry, {"of"}),
+                          string_at(entry, {entry.contains("calls") ? "calls" : "to"}));
+        if (!open.empty()) entry["rests_on"] = open;
+      }
     }
   }
-  Json& diagnosis = result["diagnosis"];
-  for (const char* key : {"bottleneck", "busiest"}) {
-    if (diagnosis.contains(key)) marker.mark_limit(diagnosis[key]);
-  }
-  for (Json& episode : diagnosis["episodes"]) marker.mark_episode(episode);
+  auto diagnosis = summary::read_record<summary::Diagnosis>(result["diagnosis"]);
+  marker.mark(diagnosis.bottleneck);
+  marker.mark(diagnosis.busiest);
+  for (summary::Episode& episode : diagnosis.episodes) marker.mark(episode);
+  result["diagnosis"] = summary::json_of<summary::Form::result>(diagnosis);
   for (const ServiceSettings& caller : scenario.services) {
     if (!caller.model->has_endpoints()) continue;
     for (const std::uint32_t each : caller.upstreams) {

@@ -2,8 +2,10 @@
 #pragma once
 
 #include <cmath>
+#include <concepts>
 #include <limits>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <tuple>
@@ -51,6 +53,21 @@ struct Measured {
   }
   operator double() const { return value; }  // NOLINT(google-explicit-constructor)
   explicit operator bool() const = delete;
+};
+
+/// A whole number, or unknown. The mean of several trials is rounded.
+struct Count : Measured {
+  Count() = default;
+  Count(std::integral auto count) : Measured(static_cast<double>(count)) {}  // NOLINT(google-*)
+};
+
+/// A yes or no that only some records have. If it is missing, it counts as no.
+struct Flag {
+  std::optional<bool> answer;
+
+  Flag() = default;
+  Flag(bool yes) : answer(yes) {}                           // NOLINT(google-explicit-constructor)
+  operator bool() const { return answer.value_or(false); }  // NOLINT(google-explicit-constructor)
 };
 
 /// What a look-up gives for a name that is missing: a record in which everything is unknown.
@@ -107,5 +124,5 @@ void for_each_field(Record& record, Visitor visit) {
 
 }  // namespace faultline::summary
 
-template <>
-struct fmt::formatter<faultline::summary::Measured> : fmt::formatter<double> {};
+template <std::derived_from<faultline::summary::Measured> Number>
+struct fmt::formatter<Number> : fmt::formatter<double> {};

@@ -47,6 +47,10 @@ void read_into(const Json& json, T& value) {
     const auto found = std::find(names.begin(), names.end(), json);
     expect_type(found != names.end(), "a known name");
     value = static_cast<T>(found - names.begin());
+  } else if constexpr (std::is_same_v<T, Count>) {
+    read_into(json, static_cast<Measured&>(value));
+  } else if constexpr (std::is_same_v<T, Flag>) {
+    read_into(json, value.answer);
   } else if constexpr (std::is_arithmetic_v<T>) {
     expect_type(std::is_integral_v<T> ? json.is_number_integer() : json.is_number(), "a number");
     value = json.get<T>();
@@ -92,41 +96,78 @@ T read_record(const Json& json) {
   return record;
 }
 
-/// An unknown number is null. Records leave out their empty strings, lists and optional members.
+/// Whether nothing has been put into a value. No enumeration and no plain number is blank.
 template <class T>
+bool is_blank(const T& value) {
+  if constexpr (std::derived_from<T, Measured>) {
+    return !value.known();
+  } else if constexpr (std::is_same_v<T, Flag>) {
+    return !value.answer;
+  } else if constexpr (std::is_same_v<T, bool> || requires { value.has_value(); }) {
+    return !value;
+  } else if constexpr (requires { value.fields(); }) {
+    return std::apply([](const auto&... each) { return (is_blank(each) && ...); }, value.fields());
+  } else if constexpr (requires { value.empty(); }) {
+    return value.empty();
+  } else {
+    return false;
+  }
+}
+
+/// The two ways in which files leave out what a record lacks.
+enum class Form : std::uint8_t {
+  finding,  ///< Empty strings, lists and optional members are left out.
+  result    ///< A blank member is left out, unless the record's `blanks` give it a value.
+};
+
+/// An unknown number is null.
+template <Form form = Form::finding, class T>
 Json json_of(const T& value) {
-  if constexpr (std::is_same_v<T, Measured>) {
+  // A finding may hold a type that has a json_of() of its own.
+  [[maybe_unused]] const auto nested = [](const auto& inner) -> Json {
+    if constexpr (form == Form::finding) {
+      return json_of(inner);
+    } else {
+      return json_of<form>(inner);
+    }
+  };
+  if constexpr (std::derived_from<T, Measured>) {
     if (!std::isfinite(value.value)) return nullptr;
-    const bool is_whole = value.value == std::floor(value.value) && std::abs(value.value) < 1e15;
+    const bool is_whole = (form == Form::finding || std::is_same_v<T, Count>)&&value.value ==
+                              std::floor(value.value) &&
+                          std::abs(value.value) < 1e15;
     return is_whole ? Json(static_cast<std::int64_t>(value.value)) : Json(value.value);
+  } else if constexpr (std::is_same_v<T, Flag>) {
+    return static_cast<bool>(value);
   } else if constexpr (std::is_enum_v<T>) {
     return names_of(value).at(static_cast<std::size_t>(value));
   } else if constexpr (std::is_arithmetic_v<T> || std::is_same_v<T, std::string>) {
     return value;
   } else if constexpr (requires { value.has_value(); }) {
-    return value ? json_of(*value) : Json();
+    return value ? nested(*value) : Json();
   } else if constexpr (requires { value.fields(); }) {
     Json json = Json::object();
     for_each_field(value, [&](std::string_view name, const auto& member) {
-      if constexpr (requires { member.has_value(); }) {
-        if (!member) return;
-      } else if constexpr (requires { member.empty(); }) {
-        if (member.empty()) return;
-      }
-      json[std::string(name)] = json_of(member);
+      const bool may_be_left_out = form == Form::result || requires { member.has_value(); }
+      || requires { member.empty(); };
+      if (!may_be_left_out || !is_blank(member)) json[std::string(name)] = nested(member);
     });
+    if constexpr (form == Form::result && requires { T::blanks; }) {
+      static const Json blanks = Json::parse(T::blanks);
+      for (const auto& [name, blank] : blanks.items()) json.emplace(name, Json(blank));
+    }
     return json;
   } else if constexpr (requires { value.data(); }) {
     Json json = Json::array();
-    for (const auto& each : value) json.push_back(json_of(each));
+    for (const auto& each : value) json.push_back(nested(each));
     return json;
   } else {
     Json json = Json::object();
     for (const auto& each : value) {
       if constexpr (requires { each.name; }) {
-        json[each.name] = json_of(each);
+        json[each.name] = nested(each);
       } else {
-        json[each.first] = json_of(each.second);
+        json[each.first] = nested(each.second);
       }
     }
     return json;

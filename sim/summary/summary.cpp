@@ -19,7 +19,7 @@ const Requests& highest_phase(const Workload& workload,
   double highest = -1;
   for (const Requests& phase : workload.phases) {
     const double value = value_of(phase);
-    // Of phases that are level, one with a fault says more.
+    // If phases are level, the one with a fault says more.
     const bool wins = value > highest || (value == highest && found->name == "before");
     if (phase.name == "all" || workload.phases.size() <= 2 || !wins) continue;
     highest = value;
@@ -350,7 +350,7 @@ bool Summary::has_reads_and_writes() const {
 }
 
 const Check* Summary::strongest_check(const std::string& service) const {
-  // No level of SQL promises more.
+  // No level of SQL guarantees more.
   if (!services[service].isolation.empty()) return isolation_check("serializable");
   for (const Check& check : checks) {
     if (measured.size() <= 1 || check.subject == service) return &check;

@@ -277,7 +277,7 @@ struct Check {
   Measured unknown, valid_in_sample;  ///< So many trials had these verdicts.
   std::vector<Witness> witness;
   Names anomalies;          ///< What broke an isolation level, such as "G2-item".
-  bool guaranteed = false;  ///< it passed, and the settings promise that
+  bool guaranteed = false;  ///< It passed, and the settings guarantee that.
   FAULTLINE_FIELDS(reason, checker, subject, service, verdict, checked, violations, invalid, held,
                    unknown, valid_in_sample, witness, anomalies)
 
@@ -367,7 +367,7 @@ struct Summary {
   std::optional<Prices> cost;
   std::optional<Trends> trends;
   Guesses guesses;
-  /// Of an imported scenario, by service: whether a failed call is a "miss" or an "error".
+  /// An imported scenario says for each service whether a failed call is a "miss" or an "error".
   Keyed<std::string> on_failure;
   FAULTLINE_FIELDS(duration, warmup, trials, resamples, phases, faults, idle_faults,
                    faults_not_fired, partial, workloads, services, checks, measured, diagnosis,
@@ -403,7 +403,7 @@ struct Summary {
   std::string billed_phase() const {
     return cost && cost->steady_to.known() ? "all" : baseline_phase();
   }
-  /// Of the whole design.
+  /// Returns the bill of the whole design.
   const Bill& bill() const { return workloads.front().phases[billed_phase()].cost; }
   /// Without both, a check of consistency has nothing to find.
   bool has_reads_and_writes() const;
@@ -429,7 +429,7 @@ struct Summary {
   std::string bottleneck_phase() const;
   /// Those whose requests cost nothing, so that a capacity may be too high.
   Names services_without_cpu() const;
-  /// Of a statement that the resource with these guesses is saturated, or that it is not.
+  /// Returns what it assumes to call the resource with these guesses saturated, or not saturated.
   Basis basis_of(const Names& rests_on, bool saturated) const;
   /// Behind the worst episode, or else behind the busiest resource.
   Guesses leading_guesses() const;

@@ -164,10 +164,13 @@ check_sweeps() {
   says "1 of 3 points are done"
   never_says "mixed versions"
   expect 0 sweep --resume --no-report --out "$1/interrupted"
-  says "4 of 6 runs were done already"
+  local finished=4 runs="1, 2, 3, 5"
+  # A trial of an unfinished point of release 0.1 runs again.
+  if [[ $1 == 5dcfb85 ]]; then finished=2 runs="1, 2"; fi
+  says "$finished of 6 runs were done already"
   says "3 of 3 points are done"
   says "mixed versions: begun by faultline ${sweep_version[$1]}, resumed by"
-  local ended="SELECT run, digest FROM runs WHERE run IN (1, 2, 3, 5)"
+  local ended="SELECT run, digest FROM runs WHERE run IN ($runs)"
   expect 0 query "$1/sweep" "$ended"
   mv out of-release
   expect 0 query "$1/interrupted" "$ended"

@@ -61,7 +61,7 @@ class FrontierSearch {
   /// else 0. A mean or a maximum may hide as many as p99 may.
   double failures_behind_cost(std::uint64_t point) const;
   std::size_t count(FrontierVerdict verdict) const;
-  /// Of the others that keep the bounds, how many are not surely dearer by a measured cost.
+  /// Counts the other points within the bounds whose measured cost is not clearly higher.
   std::size_t as_cheap_as(std::uint64_t best) const;
 
  private:

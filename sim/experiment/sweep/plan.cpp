@@ -260,8 +260,7 @@ void SweepPlan::name_axes() {
     const std::size_t begin = steps.size() > parts ? steps.size() - parts : 0;
     std::string name;
     for (std::size_t i = begin; i < steps.size(); ++i) name += (i > begin ? "/" : "") + steps[i];
-    // Queries of release 0.5 know the column of `--vary lag=...` by that name.
-    return name == "lag" ? "ship_delay" : name;
+    return name;
   };
   for (const Axis& axis : axes) {
     const auto twins = [&](std::size_t parts) {

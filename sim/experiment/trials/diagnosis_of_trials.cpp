@@ -4,110 +4,105 @@
 
 #include "sim/core/lists.hpp"
 #include "sim/experiment/trials/merging.hpp"
-#include "sim/summary/look_up.hpp"
 
 namespace faultline {
 namespace {
 
-/// The first, with the mean of all wherever all have a number. Counts stay whole.
-Json mean_of_members(const std::vector<const Json*>& all) {
-  Json mean = *all.front();
-  if (mean.is_object()) {
-    for (auto& item : mean.items()) {
-      const auto member = [&](const Json* each) { return &member_at(*each, {item.key()}); };
-      item.value() = mean_of_members(collect(all, member));
+/// Returns the first, with the mean of all wherever all have a number. Lists are the first one's.
+template <class T>
+T mean_of_records(const std::vector<T>& all) {
+  T mean = all.front();
+  if constexpr (std::derived_from<T, summary::Measured>) {
+    const double value =
+        std::ranges::fold_left(all, 0.0, std::plus()) / static_cast<double>(all.size());
+    if constexpr (std::is_same_v<T, summary::Count>) {
+      if (!std::isnan(value)) mean = std::llround(value);
+    } else if (!std::isnan(value)) {
+      mean = value;
     }
-  } else if (std::ranges::all_of(all, [](const Json* each) { return each->is_number(); })) {
-    double sum = 0;
-    for (const Json* each : all) sum += each->get<double>();
-    const double value = sum / static_cast<double>(all.size());
-    mean = mean.is_number_float() ? Json(value) : Json(std::llround(value));
+  } else if constexpr (requires { mean.has_value(); }) {
+    if (std::ranges::all_of(all, [](const T& each) { return each.has_value(); }))
+      mean = mean_of_records(collect(all, [](const T& each) { return *each; }));
+  } else if constexpr (requires { mean.fields(); }) {
+    const auto merge = [&]<std::size_t field>() {
+      std::get<field>(mean.fields()) = mean_of_records(
+          collect(all, [](const T& each) { return std::get<field>(each.fields()); }));
+    };
+    [&]<std::size_t... fields>(std::index_sequence<fields...>) {
+      (merge.template operator()<fields>(), ...);
+    }
+    (std::make_index_sequence<std::tuple_size_v<decltype(mean.fields())>>());
   }
   return mean;
 }
 
 /// Only the first trial tests its suspects.
-bool is_same_episode(const Json& first, const Json& later) {
-  const auto same = [&](std::initializer_list<std::string> keys) {
-    return member_at(first, keys) == member_at(later, keys);
-  };
-  const auto is_blamed = [&](const Json& each) {
-    return each.at("fault") == member_at(first, {"trigger", "fault"});
-  };
-  const bool was_cleared = member_at(first, {"trigger", "fault"}).is_null() &&
-                           first.at("to") > later.at("from") &&
-                           member_at(later, {"trigger", "blame"}) == written_name(Blame::untested);
-  return same({"of"}) && same({"symptom", "kind"}) && same({"limit", "resource"}) &&
-         same({"limit", "of"}) && same({"limit", "to"}) &&
-         (same({"trigger", "fault"}) || was_cleared ||
-          std::ranges::any_of(member_at(later, {"trigger", "faults"}), is_blamed));
+bool is_same_episode(const summary::Episode& first, const summary::Episode& later) {
+  const std::string& fault = first.trigger.fault;
+  const bool was_cleared =
+      fault.empty() && first.to > later.from && later.trigger.blame == Blame::untested;
+  const bool same_limit = first.limit && later.limit ? first.limit->is_same(*later.limit)
+                                                     : !first.limit && !later.limit;
+  return first.of == later.of && first.is(later.symptom.kind) && same_limit &&
+         (fault == later.trigger.fault || was_cleared ||
+          std::ranges::contains(later.trigger.faults, fault, &summary::Fault::fault));
 }
 
-/// It has only the events that all had, in the same words.
-Json mean_episode(std::vector<const Json*> episodes) {
+/// It has only the events that all trials had. Their text is kept, so it must be true of each.
+summary::Episode mean_episode(std::vector<summary::Episode> episodes) {
   // Where trials differ on whether it was an outage, the numbers are those of the majority.
-  const auto is_outage = [](const Json* each) {
-    return number_at(*each, {"symptom", "outage"}) > 0;
-  };
+  const auto is_outage = [](const summary::Episode& each) { return each.symptom.outage > 0; };
   const bool outage = 2 * std::ranges::count_if(episodes, is_outage) >= std::ssize(episodes);
-  std::erase_if(episodes, [&](const Json* each) { return is_outage(each) != outage; });
-  Json mean = mean_of_members(episodes);
-  if (member_at(mean, {"trigger", "blame"}) == written_name(Blame::tested))
-    mean["trigger"] = episodes.front()->at("trigger");
-  for (Json& reason : mean["reasons"]) reason["length"] = nullptr;  // that of one trial only
-  mean.erase("no_failover");
-  mean["events"] = Json::array();
-  for (const Json& event : episodes.front()->at("events")) {
-    std::vector<const Json*> same;
-    for (const Json* episode : episodes) {
-      for (const Json& other : episode->at("events")) {
-        if (other.at("text") == event.at("text")) same.push_back(&other);
-      }
-    }
-    if (same.size() == episodes.size()) mean["events"].push_back(mean_of_members(same));
+  std::erase_if(episodes, [&](const auto& each) { return is_outage(each) != outage; });
+  summary::Episode mean = mean_of_records(episodes);
+  if (mean.trigger.blame == Blame::tested) mean.trigger = episodes.front().trigger;
+  for (summary::Cause& reason : mean.reasons) reason.length = {};  // Only one trial had it.
+  mean.no_failover = false;
+  mean.events.clear();
+  for (const summary::Event& event : episodes.front().events) {
+    std::vector<summary::Event> same;
+    for (const summary::Episode& episode : episodes)
+      std::ranges::copy_if(episode.events, std::back_inserter(same),
+                           [&](const summary::Event& other) { return other.text == event.text; });
+    if (same.size() == episodes.size()) mean.events.push_back(mean_of_records(same));
   }
-  for (const char* flag : {"ongoing", "metastable"}) {
-    mean[flag] =
-        std::ranges::all_of(episodes, [&](const Json* each) { return each->at(flag) == true; });
-  }
+  mean.ongoing = std::ranges::all_of(episodes, &summary::Episode::ongoing);
+  mean.metastable = std::ranges::all_of(episodes, &summary::Episode::metastable);
   return mean;
 }
 
 }  // namespace
 
-Json diagnosis_of_trials(const std::vector<const Json*>& diagnoses) {
-  std::vector<std::vector<const Json*>> groups;
-  std::vector<const Json*> bottlenecks;
-  for (const Json* diagnosis : diagnoses) {
-    std::vector<const Json*> own;
-    for (const Json& episode : member_at(*diagnosis, {"episodes"})) {
-      auto group = std::ranges::find_if(groups, [&](const auto& each) {
-        return std::ranges::count(own, each.back()) == 0 && is_same_episode(*each.front(), episode);
-      });
-      own.push_back(&episode);
-      if (group == groups.end()) group = groups.emplace(group);
-      group->push_back(&episode);
+summary::Diagnosis diagnosis_of_trials(const std::vector<summary::Diagnosis>& diagnoses) {
+  std::vector<std::vector<summary::Episode>> groups;
+  std::vector<summary::Limit> bottlenecks;
+  for (const summary::Diagnosis& diagnosis : diagnoses) {
+    std::vector<std::size_t> joined;  // A trial adds at most one episode to a group.
+    for (const summary::Episode& episode : diagnosis.episodes) {
+      std::size_t group = 0;
+      while (group < groups.size() && (std::ranges::contains(joined, group) ||
+                                       !is_same_episode(groups[group].front(), episode)))
+        ++group;
+      if (group == groups.size()) groups.emplace_back();
+      groups[joined.emplace_back(group)].push_back(episode);
     }
-    const Json& limit = member_at(*diagnosis, {"bottleneck"});
-    if (limit.is_null()) continue;
-    if (bottlenecks.empty() || (bottlenecks.front()->at("of") == limit.at("of") &&
-                                bottlenecks.front()->at("resource") == limit.at("resource"))) {
-      bottlenecks.push_back(&limit);
-    }
+    const auto& limit = diagnosis.bottleneck;
+    if (limit && (bottlenecks.empty() ||
+                  (bottlenecks[0].of == limit->of && bottlenecks[0].resource == limit->resource)))
+      bottlenecks.push_back(*limit);
   }
   const auto in_most = [&](const auto& group) { return 2 * group.size() > diagnoses.size(); };
   std::ranges::stable_partition(groups, in_most);
-  Json shared = {{"bottleneck", in_most(bottlenecks) ? mean_of_members(bottlenecks) : Json()},
-                 {"episodes", Json::array()}};
-  for (const char* key : {"busiest", "conflicts", "split_brain", "losses", "sharding", "paths",
-                          "events", "stale"}) {  // those of the first trial
-    if (diagnoses.front()->contains(key)) shared[key] = diagnoses.front()->at(key);
-  }
+  summary::Diagnosis shared = diagnoses.front();
+  shared.bottleneck =
+      in_most(bottlenecks) ? std::optional(mean_of_records(bottlenecks)) : std::nullopt;
+  shared.episodes.clear();
+  shared.episodes_omitted = {};
   for (const auto& group : groups) {
-    if (!in_most(group) && member_at(*group.front(), {"symptom", "kind"}) != "errors") continue;
-    Json& episode = shared["episodes"].emplace_back(mean_episode(group));
-    episode["in_trials"] = group.size();
-    episode["trials"] = diagnoses.size();
+    if (!in_most(group) && !group.front().is(SymptomKind::errors)) continue;
+    summary::Episode& episode = shared.episodes.emplace_back(mean_episode(group));
+    episode.in_trials = group.size();
+    episode.trials = diagnoses.size();
   }
   return shared;
 }

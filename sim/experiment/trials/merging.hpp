@@ -5,12 +5,14 @@
 #include <vector>
 
 #include "sim/scenario/json/json.hpp"
+#include "sim/summary/diagnosis.hpp"
 
 namespace faultline {
 
-/// One diagnosis of those of several trials. An episode has the mean numbers of the trials that had
-/// it, and "trials": how many did, and of how many. Unless requests failed in it, most must have.
-Json diagnosis_of_trials(const std::vector<const Json*>& diagnoses);
+/// Merges the diagnoses of several trials. An episode has the mean numbers of the trials that had
+/// it. Unless requests failed in it, most trials must have had it. All but the episodes and the
+/// bottleneck is the first trial's.
+summary::Diagnosis diagnosis_of_trials(const std::vector<summary::Diagnosis>& diagnoses);
 
 /// One trial's share in monitors_of_trials().
 struct MonitoredTrial {

@@ -4,7 +4,6 @@
 #include <fstream>
 #include <stdexcept>
 
-#include "sim/core/to_size.hpp"
 #include "sim/experiment/attribution/attribution.hpp"
 #include "sim/experiment/jobs/watchdog.hpp"
 #include "sim/run/metrics/series_file.hpp"
@@ -129,20 +128,12 @@ void mark_phases_cut_short(Json& measured, const Run& run) {
 struct LatencyPlace {
   std::uint64_t offset;
   std::uint64_t bytes;
-  bool plain;  ///< a bare array of durations, as release 0.1 wrote
 };
 
 Latencies read_latencies(const std::string& path, const LatencyPlace& place) {
   std::ifstream in(path, std::ios::binary);
   in.seekg(static_cast<std::streamoff>(place.offset));
-  Latencies latencies;
-  if (place.plain) {
-    std::vector<Duration> values(to_size(place.bytes / sizeof(Duration)));
-    in.read(reinterpret_cast<char*>(values.data()), static_cast<std::streamsize>(place.bytes));
-    latencies = std::move(values);
-  } else {
-    latencies = Latencies::read(in, place.bytes);
-  }
+  Latencies latencies = Latencies::read(in, place.bytes);
   if (!in) unreadable(path);
   return latencies;
 }
@@ -199,11 +190,9 @@ Trial read_trial(const std::string& path) {
   if (head.is_discarded()) unreadable(path);
   std::map<std::string, LatencyPlace> places;
   std::uint64_t offset = line.size() + 1;
-  const bool plain = head.contains("latencies");
-  for (const auto& [pointer, number] : head[plain ? "latencies" : "latency_bytes"].items()) {
-    const std::uint64_t bytes = number.get<std::uint64_t>() * (plain ? sizeof(Duration) : 1);
-    places[pointer] = {offset, bytes, plain};
-    offset += bytes;
+  for (const auto& [pointer, bytes] : head["latency_bytes"].items()) {
+    places[pointer] = {offset, bytes.get<std::uint64_t>()};
+    offset += places[pointer].bytes;
   }
   std::error_code error;
   if (std::filesystem::file_size(path, error) != offset) unreadable(path);  // cut short

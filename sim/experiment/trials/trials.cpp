@@ -15,6 +15,7 @@
 #include "sim/run/result/measured_class.hpp"
 #include "sim/run/result/verdicts.hpp"
 #include "sim/summary/look_up.hpp"
+#include "sim/summary/record_json.hpp"
 
 namespace faultline {
 namespace {
@@ -294,9 +295,10 @@ Json summarise_trials(const Scenario& scenario, const std::vector<Trial>& trials
   add_deadlines_of_trials(summary, trials);
   add_monitors_of_all(summary, trials);
   const auto diagnosis = [](const Trial& trial) {
-    return &member_at(trial.outline, {"diagnosis"});
+    return summary::read_record<summary::Diagnosis>(member_at(trial.outline, {"diagnosis"}));
   };
-  summary["first_trial"]["diagnosis"] = diagnosis_of_trials(collect(trials, diagnosis));
+  summary["first_trial"]["diagnosis"] =
+      summary::json_of<summary::Form::result>(diagnosis_of_trials(collect(trials, diagnosis)));
   summary["checks"] = checks_json(trials);
   summary["measured"] = classes_json(trials);
   summary["expectations"] = expectations_json(trials);

@@ -114,7 +114,7 @@ class MonthlyBill {
   }
 
  private:
-  /// Of an amount in this time of the run: that of a month at full size.
+  /// Scales an amount in this time of the run to a month at full size.
   double monthly(double amount) const { return amount * times_ * seconds_per_month / length_; }
 
   /// Counts the successful requests that clients sent in this time.

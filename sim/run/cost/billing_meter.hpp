@@ -24,7 +24,7 @@ struct RequestTotals {
   double full_bytes = 0;     ///< what those would come to if all were written
 };
 
-/// Of the nodes of one service in one region. All but `requests` are bytes that they have sent.
+/// What the nodes of one service used in one region. All but `requests` are bytes that they sent.
 struct RegionalUse {
   double between_zones = 0;
   std::map<std::uint32_t, double> to_regions;
@@ -33,7 +33,7 @@ struct RegionalUse {
   double requests = 0;
 };
 
-/// Of one service between two readings.
+/// What one service used between two readings.
 struct BilledUse {
   double host_cost = 0;  ///< price per hour x seconds
   std::map<std::uint32_t, RegionalUse> regions;
@@ -80,7 +80,7 @@ class BillingMeter {
   Totals totals() const;
   /// Takes a reading when a resharding has ended, beyond the `known` ones, and comes back later.
   static void watch_reshardings(void* meter, std::uint64_t known);
-  /// Of the host that has the nodes from `begin` to before `end`.
+  /// Divides the cost of a host among its nodes, which are those from `begin` to before `end`.
   void split_host(std::size_t begin, std::size_t end, const Totals& from, const Totals& to,
                   std::vector<BilledUse>& uses) const;
 

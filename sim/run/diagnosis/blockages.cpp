@@ -282,7 +282,7 @@ bool take_turns(std::vector<Blockage>& all, TimeWindow time, TimeWindow whole) {
     return 20 * (one.time.to - next.time.from) > time.to - time.from;
   };
   if (all.size() < 2 || std::ranges::adjacent_find(all, overlap) != all.end()) return false;
-  // Of two that hold up different shards at the same time, the larger stands for that time.
+  // If two blockages hold up different shards at once, the larger stands for that time.
   for (auto next = all.begin() + 1; next != all.end() && all.size() > 2; ++next) {
     const auto one = next - 1;
     if (one->groups != next->groups &&

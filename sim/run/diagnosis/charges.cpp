@@ -154,8 +154,8 @@ std::vector<RequestStep> ChargeLedger::steps(const TracedOperation& traced) cons
   return all;
 }
 
-/// Of waits for resources at the same time, the one that began first counts. Timers and then
-/// coordination may go on beside them, and get only what is left.
+/// Where waits for resources overlap, the one that began first counts. Timers and then coordination
+/// may go on beside them, and get only what is left.
 void ChargeLedger::charge_waits(Waits waits, TimeWindow time, const Charge& rest,
                                 Nanoseconds& into) const {
   if (time.to <= time.from) return;
@@ -337,7 +337,7 @@ RequestGroup ChargeLedger::group_of(const RequestSpan& span) const {
   return {operation.workload, operation.kind};
 }
 
-/// Of calls, those that were answered, if any was: nothing says when the others were given up.
+/// Calls that got no answer count only if none did, since nothing says when they were given up.
 std::vector<std::uint32_t> ChargeLedger::holding_spans(const ResourceKey& pool,
                                                        std::span<const TimeWindow> windows) const {
   const bool of_calls = pool.to != no_owner;

@@ -67,7 +67,7 @@ class ChargeLedger {
   /// `run` must outlive it.
   explicit ChargeLedger(const Run& run);
 
-  /// Of a workload, those that were to start in the windows.
+  /// Returns the sampled operations that were to start in the windows.
   std::vector<TracedOperation> operations(std::optional<std::uint16_t> workload,
                                           std::span<const TimeWindow> windows) const;
   /// Returns nothing if the operation was not sampled, or never sent.
@@ -98,7 +98,7 @@ class ChargeLedger {
     double requests = 0;
     double seconds = 0;
   };
-  /// Of a device or a pool with places.
+  /// Returns how much each group of requests used a device or a bounded pool.
   std::map<RequestGroup, Use> users(const ResourceKey& resource,
                                     std::span<const TimeWindow> windows) const;
   /// The request that had the answer to a read of `keeper`'s data: to that, or to a cache in front

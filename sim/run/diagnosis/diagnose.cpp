@@ -26,8 +26,8 @@
 namespace faultline {
 namespace {
 
-/// Of workloads that fared about as badly as the worst, a much larger one goes first. The share of
-/// a handful of requests is chance.
+/// A much larger workload goes first if it fared about as badly as the worst, since the share of a
+/// handful of requests is chance.
 void lead_with_largest(std::vector<Episode>& episodes) {
   for (auto other = episodes.begin(); other != episodes.end(); ++other) {
     const Episode& first = episodes.front();
@@ -299,7 +299,7 @@ class Diagnostician {
   }
 
   /// Queues come and go by chance. Slow requests need a trigger, or a limit that was saturated for
-  /// a good while; and under a bottleneck that never lets up they are no news.
+  /// a good while; and under a bottleneck that never lets up they are expected.
   bool is_noise(const Episode& episode) const {
     const Trigger& trigger = episode.trigger;
     if (episode.symptom.kind == Symptom::Kind::lag) return is_steady_lag(episode);
@@ -351,7 +351,7 @@ class Diagnostician {
            episode.trigger.end() < unaided_until(episode) - 5 * run_.interval();
   }
 
-  /// What keeps an episode going after its trigger is judged in that time alone. What piled up
+  /// What keeps an episode going after its trigger is sought in that time alone. What piled up
   /// during a pause arrives in the first interval after it.
   std::vector<TimeWindow> judged_time(const Episode& episode) const {
     if (!outlasts_trigger(episode)) return episode.windows;

@@ -248,7 +248,7 @@ struct Diagnosis {
   double load = 0;                  ///< requests a second in that time
   std::optional<BusiestTime> busiest;
   std::vector<Conflicts> conflicts;
-  /// Of workloads whose stale reads were too few for an episode.
+  /// These workloads had too few stale reads for an episode.
   std::vector<std::pair<OwnerId, StaleSource>> stale;
   std::vector<DataLoss> losses;      ///< of most of a service's lost writes
   std::vector<OwnerId> split_brain;  ///< services that lost writes, and had two leaders at once

@@ -240,7 +240,7 @@ std::vector<Episode> EpisodeFinder::episodes() const {
   return episodes;
 }
 
-/// Of the stretches of one symptom and one fault; nothing if they may be chance.
+/// Joins the stretches of one symptom and one fault. Returns nothing if they may be chance.
 std::optional<Episode> EpisodeFinder::episode_of(std::vector<Harm> harms) const {
   const auto affected = [](const Harm& harm) { return harm.stretch.affected; };
   const Harm worst = std::ranges::max(harms, {}, affected);

@@ -10,7 +10,7 @@
 
 namespace faultline {
 
-/// Of errors, latency and staleness.
+/// Finds a workload's episodes of errors, latency and staleness.
 class EpisodeFinder {
  public:
   EpisodeFinder(const Evidence& evidence, std::uint16_t workload, bool always_saturated);
@@ -48,7 +48,7 @@ class EpisodeFinder {
   std::vector<Harm> harms_;
 };
 
-/// Of the gauges of a service whose Reason is lag.
+/// Finds the episodes in a service's gauges of lag.
 std::vector<Episode> find_lag_episodes(const Evidence& evidence, std::uint32_t service);
 
 }  // namespace faultline

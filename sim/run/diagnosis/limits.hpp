@@ -70,7 +70,7 @@ double wasted_share(const Run& run, const ResourceUsage& limit,
 std::optional<Delay> commonest_verdict(const ChargeLedger& ledger,
                                        std::span<const TracedOperation> failed);
 
-/// Of a request among the operations, or among an even sample if they are many.
+/// Returns the charges of the average operation. Many operations are sampled evenly.
 Charges mean_charges(const ChargeLedger& ledger, std::span<const TracedOperation> operations);
 
 }  // namespace faultline

@@ -39,7 +39,7 @@ Stops replication_stops(const Run& run) {
   return stops;
 }
 
-/// Of a write that a failure has lost.
+/// Says why a failure lost a write.
 std::optional<LossKind> cause_of_rollback(const Run& run, const Reigns& reigns, const Stops& stops,
                                           const LostWrite& lost, bool forgets) {
   const Operation write = run.history().operations[lost.write];

@@ -288,7 +288,7 @@ std::optional<RequestPaths> find_paths(const Evidence& evidence, std::span<const
   const PathSplitter plain(routes, false);
   paths.by_route =
       plain.explained() < 0.9 * full.explained() || full.splits_by(&RouteTag::is_cause);
-  // Kinds and regions have metrics of their own, so without an episode only a route is news.
+  // Kinds and regions have metrics of their own, so without an episode only a route is told.
   if (episode == nullptr && !paths.by_route) return std::nullopt;
   const auto& leaves = (paths.by_route ? full : plain).leaves();
 

@@ -139,7 +139,7 @@ std::vector<ReasonLog::Entry> find_changes(const Evidence& evidence, const Episo
       if (ongoing.contains(key) || entry.at < from || entry.at == Time{} ||
           entry.at > episode.to() + (may_end_it ? margin : until_next_sample))
         continue;
-      // An only node always leads, and a first leader is no news unless clients waited for it.
+      // An only node always leads, and a first leader is left out unless clients waited for it.
       if (leads && (run.scenario().services[entry.service].nodes_each() == 1 ||
                     (!trigger.fault && !trigger.start && entry.at < Time{margin}))) {
         continue;
@@ -187,7 +187,7 @@ std::vector<ReasonLog::Entry> find_events(const Run& run) {
       }
     }
   }
-  // That a leader stepped down is news only if nobody took over.
+  // That a leader stepped down matters only if nobody took over.
   const std::vector<ReasonLog::Entry> all = events;
   std::erase_if(events, [&](const ReasonLog::Entry& entry) {
     return (entry.reason == &reasons::quorum_lost || entry.reason == &reasons::lock_lost) &&

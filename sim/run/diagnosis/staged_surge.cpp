@@ -65,7 +65,7 @@ std::vector<LoadSegment> planned_load(const Scenario& scenario, std::set<Time> i
 
 double highest_of(const LoadSegment& segment) { return std::max(segment.first, segment.last); }
 
-/// Of the segments before `now`, without the level that `now` continues.
+/// Returns the usual load before segment `now`, leaving out the level that `now` continues.
 double usual_level(const std::vector<LoadSegment>& segments, std::size_t now) {
   const double current = highest_of(segments[now]);
   while (now > 0 && segments[now - 1].first == current && segments[now - 1].last == current) --now;

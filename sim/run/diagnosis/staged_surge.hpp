@@ -8,7 +8,7 @@
 
 namespace faultline {
 
-/// The rise of the planned open-loop load that was under way within `onset`, the time around the
+/// The rise of the planned open-loop load that was in progress in `onset`, the time around the
 /// start of a harm, with its peak before `harm_end`. The usual load is the one that was held
 /// longest before, or else the first.
 std::optional<Surge> find_staged_surge(const Scenario& scenario, TimeWindow onset, Time harm_end,

@@ -6,33 +6,41 @@
 #include "sim/run/metrics/outage.hpp"
 #include "sim/run/metrics/same_outage.hpp"
 #include "sim/run/metrics/tally.hpp"
-#include "sim/run/result/result.hpp"
 #include "sim/run/result/sharded_service.hpp"
 #include "sim/run/result/sharding_json.hpp"
 
 namespace faultline {
 namespace {
 
+/// What is this many times smaller than the main harm, in time or in requests, is a side effect.
+constexpr int side_effect_ratio = 4;
+/// An outage of shards must explain one in this many failures. Otherwise it is a run of bad luck.
+constexpr int max_failures_per_explained = 3;
+
 class BlockedShards : public ShardedService {
  public:
   using ShardedService::ShardedService;
 
-  /// The share of the requests before `at` that were for keys which `shards` have then. Null unless
-  /// it differs from their share of the `keys` by more than chance.
-  Json request_share(const std::set<std::uint32_t>& shards, Time at, double keys) const {
+  /// Returns the share of the requests before `at` that were for keys which `shards` have then. It
+  /// is unknown unless it differs from their share of the `keys` by more than chance.
+  summary::Measured request_share(const std::set<std::uint32_t>& shards, Time at,
+                                  double keys) const {
+    constexpr double standard_deviations = 3;
+    constexpr double min_share = 0.02;  // A smaller difference is not worth telling.
+    constexpr double min_requests = 3;
     const auto calls = calls_in({Time{}, at});
     const auto all = static_cast<double>(calls.size());
     const auto taken = static_cast<double>(std::ranges::count_if(
         calls, [&](const auto* each) { return shards.contains(layout_.shard_of(each->key, at)); }));
     const double even = keys * all;
-    return std::abs(taken - even) > 3 * std::sqrt(even) + 0.02 * all + 3 ? Json(taken / all)
-                                                                         : Json();
+    const double noise = standard_deviations * std::sqrt(even) + min_share * all + min_requests;
+    return std::abs(taken - even) > noise ? taken / all : summary::Measured::unknown;
   }
 
   /// Adds the shards whose leader a fault took together with that of one in `shards`: it was on the
   /// same host, and was replaced. At a low rate, no request may have met them.
   void add_unasked(std::set<std::uint32_t>& shards, TimeWindow time) const {
-    const Time soon = time.from + (time.to - time.from) / 4;  // a shorter outage is a side effect
+    const Time soon = time.from + (time.to - time.from) / side_effect_ratio;
     const Time until = time.to + (time.to - time.from);
     std::map<std::uint32_t, HostId> led_from;
     std::set<std::uint32_t> replaced;
@@ -53,36 +61,40 @@ class BlockedShards : public ShardedService {
     }
   }
 
-  /// Returns the longest "outage" of one of the `hit` shards, and its "kind" if it spared others.
-  /// "unavailable" is the mean share of keys that were not served in it, or else in the episode.
+  /// Returns the longest `outage` of one of the `hit` shards, and its `kind` if it spared others.
+  /// `unavailable` is the mean share of keys that were not served in it, or else in the episode.
   /// Nothing is measured if the keys of the failed requests are not those of these shards.
-  Json outage_in(const Episode& episode, const std::set<std::uint32_t>& hit) const {
+  summary::BlockedShards outage_in(const Episode& episode,
+                                   const std::set<std::uint32_t>& hit) const {
     return outage_in(episode, hit, key_shares(episode.from()),
                      [&](Key key) { return layout_.shard_of(key, episode.from()); });
   }
 
   /// A ring has no shards. The keys that it never served while replicas were missing count as one.
-  Json outage_of_ring(const Episode& episode, TimeWindow time) const {
+  std::optional<summary::BlockedShards> outage_of_ring(const Episode& episode,
+                                                       TimeWindow time) const {
     std::map<Key, bool> is_dead;
     for (const auto& [key, each] : requests_around(episode)) {
       if (each.intended >= time.from && (each.served ? each.completed : each.intended) < time.to)
         is_dead.try_emplace(key, true).first->second &= !each.served;
     }
     const auto dead = std::ranges::count_if(is_dead, [](const auto& each) { return each.second; });
-    if (dead == 0) return nullptr;
+    if (dead == 0) return {};
     const double keys = static_cast<double>(dead) / static_cast<double>(is_dead.size());
-    Json json = outage_in(episode, {1}, {{1, keys}}, [&](Key key) {
+    summary::BlockedShards record = outage_in(episode, {1}, {{1, keys}}, [&](Key key) {
       return is_dead.contains(key) && is_dead.at(key) ? 1U : 0U;
     });
-    if (json["outage"] == 0) return nullptr;
-    json.update({{"service", service_.name()}, {"keys", keys}, {"could_serve", false}});
-    return json;
+    if (record.outage == 0) return {};
+    record.service = service_.name();
+    record.keys = keys;
+    record.could_serve = false;
+    return record;
   }
 
  private:
-  Json outage_in(const Episode& episode, const std::set<std::uint32_t>& hit,
-                 const std::map<std::uint32_t, double>& shares,
-                 const std::function<std::uint32_t(Key)>& shard_of) const {
+  summary::BlockedShards outage_in(const Episode& episode, const std::set<std::uint32_t>& hit,
+                                   const std::map<std::uint32_t, double>& shares,
+                                   const std::function<std::uint32_t(Key)>& shard_of) const {
     using Kind = std::optional<OperationKind>;
     const auto requests = requests_around(episode);
     std::map<std::pair<Kind, std::uint32_t>, ArrivalLog> logs;
@@ -94,7 +106,9 @@ class BlockedShards : public ShardedService {
       for (const Kind kind : {Kind(), Kind(each.kind)})
         logs.try_emplace({kind, shard}, requests.size() + 1).first->second.items.push_back(each);
     }
-    if (majority <= 0) return {{"outage", 0}};
+    summary::BlockedShards record;
+    record.outage = 0;
+    if (majority <= 0) return record;
     Outage longest;
     Kind kind;
     for (const auto& [group, log] : logs) {
@@ -111,7 +125,8 @@ class BlockedShards : public ShardedService {
         return !each.second.served && from <= each.second.intended && each.second.intended < to;
       });
     };
-    if (3 * failures_in(longest.from, longest.to) < failures_in(episode.from(), episode.to()))
+    if (max_failures_per_explained * failures_in(longest.from, longest.to) <
+        failures_in(episode.from(), episode.to()))
       std::tie(longest, kind) = std::pair(Outage(), Kind());
     const bool has_outage = longest.length() > Duration::zero();
     const Time from = has_outage ? longest.from : episode.from();
@@ -124,10 +139,11 @@ class BlockedShards : public ShardedService {
       unavailable +=
           share * (asked.size() == 0 ? 1 : failure_share(log, asked, never, late_threshold(log)));
     }
-    return {{"outage", seconds(longest.length())},
-            {"outage_from", seconds(from)},
-            {"kind", kind ? Json(name_of(*kind)) : Json()},
-            {"unavailable", std::min(unavailable, 1.0)}};
+    record.outage = seconds(longest.length());
+    record.outage_from = seconds(from);
+    if (kind) record.kind = name_of(*kind);
+    record.unavailable = std::min(unavailable, 1.0);
+    return record;
   }
 
   /// Returns the requests of the clients that an episode hit, from well before it until well after
@@ -162,13 +178,13 @@ class BlockedShards : public ShardedService {
 
 }  // namespace
 
-Json blocked_shards_json(const Run& run, const Episode& episode) {
+std::optional<summary::BlockedShards> blocked_shards(const Run& run, const Episode& episode) {
   static const std::set<std::string_view> without_leader{"detection", "election", "no_majority",
                                                          "no_candidate", "no_failover"};
   static const std::set<std::string_view> of_callers{"dead_node", "isolated_node", "finding_leader",
                                                      "stalled_connection"};
-  if (episode.blockages.empty()) return nullptr;
-  constexpr double min_share = 0.25;  // of the time or the requests; less is a side effect
+  if (episode.blockages.empty()) return {};
+  constexpr double min_share = 1.0 / side_effect_ratio;
   const auto length = [](const Blockage& each) { return seconds(each.time.to - each.time.from); };
   std::vector<Blockage> lasting = episode.blockages;
   const double longest = length(*std::ranges::max_element(lasting, {}, length));
@@ -181,7 +197,7 @@ Json blocked_shards_json(const Run& run, const Episode& episode) {
         episode.symptom.kind == Symptom::Kind::errors &&
         episode.symptom.outage == Duration::zero() &&
         worst.example.obstacle.kind->name == obstacles::too_few_replicas.name;
-    return lacks_replicas ? analyst.outage_of_ring(episode, worst.time) : Json();
+    return lacks_replicas ? analyst.outage_of_ring(episode, worst.time) : std::nullopt;
   }
   auto shares = analyst.key_shares(episode.from());
   std::set<std::uint32_t> hit = worst.groups;
@@ -195,23 +211,21 @@ Json blocked_shards_json(const Run& run, const Episode& episode) {
   double keys = 0;
   for (const std::uint32_t shard : hit) keys += shares[shard];
   const bool serves_others = worst.example.obstacle.kind->name == obstacles::minority_side.name &&
-                             episode.symptom.regions.empty() && episode.symptom.value < 0.8 * keys;
-  Json json = {
-      {"service", run.services()[service]->name()},
-      {"blocked", hit.size()},
-      {"of", shares.size()},
-      {"keys", std::min(keys, 1.0)},
-      {"requests", analyst.request_share(hit, episode.from(), keys)},
-      {"could_serve", serves_others || std::ranges::all_of(lasting,
-                                                           [](const Blockage& each) {
-                                                             return of_callers.contains(
-                                                                 each.example.obstacle.kind->name);
-                                                           })},
-      {"without_leader", leaderless}};
-  if (episode.symptom.kind == Symptom::Kind::errors) json.update(analyst.outage_in(episode, hit));
-  if (json.value("outage", 1.0) == 0 && json.value("unavailable", keys) < 0.8 * keys)
-    json["could_serve"] = true;
-  return json;
+                             episode.symptom.regions.empty() &&
+                             episode.symptom.value < summary::BlockedShards::nearly_all * keys;
+  summary::BlockedShards record;
+  if (episode.symptom.kind == Symptom::Kind::errors) record = analyst.outage_in(episode, hit);
+  record.service = run.services()[service]->name();
+  record.blocked = hit.size();
+  record.of = shares.size();
+  record.keys = std::min(keys, 1.0);
+  record.requests = analyst.request_share(hit, episode.from(), keys);
+  record.without_leader = leaderless;
+  record.could_serve = serves_others || (record.outage == 0 && !record.were_all_out()) ||
+                       std::ranges::all_of(lasting, [](const Blockage& each) {
+                         return of_callers.contains(each.example.obstacle.kind->name);
+                       });
+  return record;
 }
 
 }  // namespace faultline

@@ -32,7 +32,7 @@ class LoadAnalysis {
  private:
   struct Candidate;
 
-  /// A stretch of the run in which resources are judged.
+  /// A time of the run in which resources are ranked.
   struct Stretch {
     const std::vector<ServiceLoad>& loads;
     std::size_t phase;               ///< whose links and shares of latency count

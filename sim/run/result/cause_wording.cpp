@@ -69,10 +69,10 @@ std::string CauseWording::name(OwnerId owner) const {
                            : scenario_.workloads[owner - scenario_.services.size()].name;
 }
 
-Json CauseWording::services_hit(const FaultSettings& fault) const {
+std::vector<std::string> CauseWording::services_hit(const FaultSettings& fault) const {
   const Json hosts = targets_of_fault(scenario_, fault)["hosts"];
   const auto names = hosts.get<std::set<std::string>>();
-  Json list = Json::array();
+  std::vector<std::string> list;
   for (const ServiceSettings& service : scenario_.services) {
     const auto is_hit = [&](HostId host) {
       return names.contains(scenario_.topology.hosts[index_of(host)].name);
@@ -181,8 +181,7 @@ std::string CauseWording::why_stale(const StaleSource& source, const Trigger& tr
   const auto slows_disks = [&](const FaultSpan& each) {
     const auto* disk = std::get_if<DiskFault>(&scenario_.faults[each.fault].fault);
     if (disk == nullptr || disk->factor >= 1) return false;
-    const Json hit = services_hit(scenario_.faults[each.fault]);
-    return std::find(hit.begin(), hit.end(), store.name) != hit.end();
+    return std::ranges::contains(services_hit(scenario_.faults[each.fault]), store.name);
   };
   if (!store.stale_because.empty() && !trigger.faults.empty() &&
       std::ranges::all_of(trigger.faults, slows_disks))

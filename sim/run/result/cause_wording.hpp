@@ -5,7 +5,6 @@
 #include <vector>
 
 #include "sim/run/diagnosis/diagnosis.hpp"
-#include "sim/scenario/json/json.hpp"
 
 namespace faultline {
 
@@ -15,7 +14,7 @@ class CauseWording {
 
   std::string name(OwnerId owner) const;
   /// The names of those with a node on the hosts that a fault hit.
-  Json services_hit(const FaultSettings& fault) const;
+  std::vector<std::string> services_hit(const FaultSettings& fault) const;
   /// `services`: what stands for {service}.
   std::string text_of(const Reason& reason, OwnerId owner, const std::string& services) const;
   std::string blockage(const Blockage& of) const;

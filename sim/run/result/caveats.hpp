@@ -25,8 +25,8 @@ bool percentile_hides_failures(const Json& figures, const std::string& pointer);
 /// Whether a workload or a service of a result lists the metric among its understated percentiles.
 bool is_understated(const Json& subject, const std::string& phase, const std::string& metric);
 
-/// Of a workload's phase in a trial or in trials.json: the share of the trials in which the
-/// workload reached most_operations before the phase ended.
+/// Returns the share of the trials in which a workload reached `max_operations` before this phase
+/// ended. `phase` comes from a trial or from trials.json.
 double share_cut_short(const Json& phase);
 
 }  // namespace faultline

@@ -10,11 +10,13 @@
 
 #include "sim/components/transport/tcp_layer.hpp"
 #include "sim/core/cold_sort.hpp"
+#include "sim/core/lists.hpp"
 #include "sim/model/leader_events.hpp"
 #include "sim/run/diagnosis/limits.hpp"
 #include "sim/run/diagnosis/reigns.hpp"
 #include "sim/run/diagnosis/triggers.hpp"
 #include "sim/run/result/cause_wording.hpp"
+#include "sim/run/result/outage_figures.hpp"
 #include "sim/run/result/path_labels.hpp"
 #include "sim/run/result/result.hpp"
 #include "sim/run/result/sharding_json.hpp"
@@ -22,91 +24,125 @@
 #include "sim/scenario/changes/spare_hosts.hpp"
 #include "sim/scenario/presets/preset_wording.hpp"
 #include "sim/scenario/reader/named_targets.hpp"
+#include "sim/summary/record_json.hpp"
 
 namespace faultline {
 namespace {
+
+using summary::SettingRef;
 
 class DiagnosisWriter {
  public:
   explicit DiagnosisWriter(const Run& run) : run_(run), scenario_(run.scenario()) {}
 
-  Json resource(const ResourceUsage& usage) const {
+  summary::Limit resource(const ResourceUsage& usage) const {
     const ResourceKey& key = usage.key;
     const bool link = key.of == no_owner;
-    Json shared = Json::array();
+    summary::Limit record;
+    record.resource = key.kind->name;
+    record.noun = key.kind->noun;
+    record.of = link ? run_.recorder().resource_series().link_name(key) : name(key.of);
+    if (!link && key.to != no_owner) record.to = name(key.to);
+    record.capacity = usage.capacity;
+    record.utilisation = usage.utilisation;
+    record.saturated = usage.saturated();
+    record.on = usage.on;
+    record.out_of = usage.out_of;
+    record.elsewhere = usage.elsewhere;
+    record.waiting = usage.waiting;
+    record.refused = usage.refused;
     for (const OwnerId other : usage.shared_with) {
       if (!is_service(other) || scenario_.services[other].part_of.empty())
-        shared.push_back(name(other));
+        record.shared_with.push_back(name(other));
     }
-    return {{"resource", key.kind->name},
-            {"noun", key.kind->noun},
-            {"of", link ? run_.recorder().resource_series().link_name(key) : name(key.of)},
-            {"to", link || key.to == no_owner ? Json() : Json(name(key.to))},
-            {"capacity", usage.capacity},
-            {"utilisation", usage.utilisation},
-            {"saturated", usage.saturated()},
-            {"on", usage.on},
-            {"out_of", usage.out_of},
-            {"elsewhere", usage.elsewhere},
-            {"waiting", usage.waiting},
-            {"refused", usage.refused},
-            {"shared_with", shared}};
+    return record;
   }
 
-  Json limit(const Limit& found) const {
+  summary::Diagnosis diagnosis(const Diagnosis& found, const Json& result) const {
+    summary::Diagnosis record;
+    if (found.bottleneck) record.bottleneck.emplace(limit(*found.bottleneck)).load = found.load;
+    if (found.busiest) {
+      summary::Limit& busiest = record.busiest.emplace(limit({found.busiest->usage}));
+      busiest.from = seconds(found.busiest->time.from);
+      busiest.until = seconds(found.busiest->time.to);
+      busiest.load = found.busiest->load;
+    }
+    for (const Episode& each : found.episodes) record.episodes.push_back(episode(each, result));
+    if (found.omitted > 0) record.episodes_omitted = found.omitted;
+    if (found.paths) record.paths = paths(*found.paths);
+    record.events = events(found.events);
+    for (const Conflicts& each : found.conflicts)
+      record.conflicts.push_back({name(each.of), each.affected, delay(each.verdict)});
+    for (const auto& [owner, source] : found.stale)
+      record.stale[run_.history().workloads[owner - run_.services().size()]] = stale_source(source);
+    for (const OwnerId service : found.split_brain)
+      record.split_brain.push_back(scenario_.services[service].name);
+    for (const auto& [service, cause, because] : found.losses)
+      record.losses[scenario_.services[service].name] = {cause, because};
+    record.sharding = sharding_of(run_, found);
+    return record;
+  }
+
+ private:
+  bool is_service(OwnerId owner) const { return owner < scenario_.services.size(); }
+  std::string name(OwnerId owner) const { return words_.name(owner); }
+
+  summary::Limit limit(const Limit& found) const {
     const ResourceKey& key = found.usage.key;
-    Json json = resource(found.usage);
-    json["share"] = or_null(found.share);
-    json["user"] = found.user ? user(*found.user) : Json();
-    json["settings"] = Json::array();
-    add_setting(json["settings"], key.kind->sized_by_peer ? key.to : key.of, key.kind->setting,
+    summary::Limit record = resource(found.usage);
+    if (found.share) record.share = *found.share;
+    if (found.user) record.user = user(*found.user);
+    add_setting(record.settings, key.kind->sized_by_peer ? key.to : key.of, key.kind->setting,
                 "limit", "x2");
-    if (is_resized(key.of)) json["resized"] = true;
-    return json;
+    record.resized = is_resized(key.of);
+    return record;
   }
 
-  Json episode(const Episode& of, const Json& result) const {
-    Json json = {{"of", name(of.of)},
-                 {"from", seconds(of.from())},
-                 {"to", seconds(of.to())},
-                 {"ongoing", of.ongoing},
-                 {"times", of.windows.size()},
-                 {"length", seconds(of.length())},
-                 {"symptom", symptom(of)},
-                 {"trigger", trigger(of)},
-                 {"reasons", Json::array()},
-                 {"limit", of.limit ? limit(*of.limit) : Json()},
-                 {"delay", of.delay ? delay(*of.delay) : Json()},
-                 {"amplifier", of.amplifier ? amplifier(*of.amplifier) : Json()},
-                 {"events", events(of)},
-                 {"stale", of.stale ? stale(*of.stale, of, result) : Json()},
-                 {"metastable", of.metastable}};
-    for (const Blockage& each : of.blockages) json["reasons"].push_back(blockage(each));
-    if (of.symptom.kind == Symptom::Kind::errors) json["causes"] = causes(of, json);
+  summary::Episode episode(const Episode& of, const Json& result) const {
+    summary::Episode record;
+    record.of = name(of.of);
+    record.from = seconds(of.from());
+    record.to = seconds(of.to());
+    record.ongoing = of.ongoing;
+    record.times = of.windows.size();
+    record.length = seconds(of.length());
+    record.symptom = symptom(of);
+    record.trigger = trigger(of);
+    for (const Blockage& each : of.blockages) record.reasons.push_back(blockage(each));
+    if (of.limit) record.limit = limit(*of.limit);
+    if (of.limit && had_cold_nodes(of.limit->usage.key, of))
+      record.limit->cold_factor = scenario_.services[of.limit->usage.key.of].lifecycle.cold_factor;
+    if (of.filled) record.filled = limit(*of.filled);
+    record.delay = delay(of.delay);
     if (of.delay && !is_service(of.of)) {
-      json["delay"]["at_target"] =
+      record.delay.at_target =
           of.delay->charge.resource.of == target_of(scenario_, of.of - scenario_.services.size());
     }
-    if (of.limit && had_cold_nodes(of.limit->usage.key, of)) {
-      const OwnerId service = of.limit->usage.key.of;
-      json["limit"]["cold_factor"] = scenario_.services[service].lifecycle.cold_factor;
+    if (const auto& amplifier = of.amplifier)
+      record.amplifier = {words_.amplifier(*amplifier), name(amplifier->of), amplifier->factor};
+    record.events = events(of.changes);
+    if (of.split_brain) {
+      const std::string service = name(*of.split_brain);
+      record.events.push_back(
+          {service, service + " had two leaders at once (split brain)", "", {}, {}});
     }
-    for (const std::string& each : words_.assumptions(of)) json["assumes"].push_back(each);
-    if (healed_before_failover(run_, of)) json["no_failover"] = true;
-    note_packet_loss(of, json["trigger"]);
-    if (Json shards = blocked_shards_json(run_, of); !shards.is_null()) json["shards"] = shards;
-    if (Json stops = stopped_nodes(of); !stops.is_null()) json["stopped_nodes"] = stops;
-    if (of.filled) json["filled"] = limit(*of.filled);
-    if (of.wasted > 0) json["wasted"] = of.wasted;
-    if (of.remedy) json["remedy"] = fault(*of.remedy);
+    if (of.stale) record.stale = stale(*of.stale, of, result);
+    record.metastable = of.metastable;
+    if (of.symptom.kind == Symptom::Kind::errors) record.causes = causes(of, record);
+    record.assumes = words_.assumptions(of);
+    record.no_failover = healed_before_failover(run_, of);
+    record.shards = blocked_shards(run_, of);
+    record.stopped_nodes = stopped_nodes(of);
+    if (of.wasted > 0) record.wasted = of.wasted;
+    if (of.remedy) record.remedy = fault(*of.remedy);
     if (const StoreOperation* remedy = of.remedy ? operation_of(run_, *of.remedy) : nullptr)
-      json["ended_by_promotion"] = remedy->promoted;
-    json["settings"] = settings(of, json);
-    return json;
+      record.ended_by_promotion = remedy->promoted;
+    record.settings = settings(of, record);
+    return record;
   }
 
-  /// The planned stops that account for at least half of an episode of errors; else null.
-  Json stopped_nodes(const Episode& of) const {
+  /// Returns the planned stops that account for at least half of an episode of errors.
+  std::optional<summary::StoppedNodes> stopped_nodes(const Episode& of) const {
     if (of.symptom.kind != Symptom::Kind::errors || is_service(of.of) || !of.delay) return {};
     for (OwnerId i = 0; i < scenario_.services.size(); ++i) {
       const OwnerId failed_at = of.delay->charge.resource.of;
@@ -115,7 +151,7 @@ class DiagnosisWriter {
       const Draining& draining = service.deployment().draining();
       for (const Draining::Harm& down : draining.downtimes) {
         if (2 * (std::min(down.to, of.to()) - std::max(down.from, of.from())) >= of.length())
-          return {{"of", name(i)}, {"all", true}, {"setting", down.setting}};
+          return {{name(i), std::string(down.setting), true}};
       }
       double requests = 0;
       for (const Draining::Harm& cut : draining.cut_off) {
@@ -124,93 +160,75 @@ class DiagnosisWriter {
           continue;
         requests += cut.requests;
         if (2 * requests >= static_cast<double>(of.symptom.affected))
-          return {{"of", name(i)}, {"all", false}, {"setting", cut.setting}};
+          return {{name(i), std::string(cut.setting), false}};
       }
     }
     return {};
   }
 
-  Json paths(const RequestPaths& of) const {
-    Json json = {{"of", name(of.of)},
-                 {"from", seconds(of.time.from)},
-                 {"to", seconds(of.time.to)},
-                 {"by_route", of.by_route}};
+  summary::Paths paths(const RequestPaths& of) const {
+    summary::Paths record{name(of.of), seconds(of.time.from), seconds(of.time.to), {}, of.by_route};
     for (const RequestPath& path : of.rows) {
-      Json row = {{"label", path_label(run_, of, path)},
-                  {"requests", path.requests},
-                  {"served", path.served},
-                  {"p50", path.p50 ? Json(seconds(*path.p50)) : Json()},
-                  {"cause", path.blockage ? blockage(*path.blockage) : Json()},
-                  {"delay", path.delay ? delay(*path.delay) : Json()}};
+      summary::Path& row = record.rows.emplace_back();
+      row.label = path_label(run_, of, path);
+      row.requests = path.requests;
+      row.served = path.served;
+      if (path.p50) row.p50 = seconds(*path.p50);
+      if (path.blockage) row.cause = blockage(*path.blockage);
+      row.delay = delay(path.delay);
       for (const auto& [tag, holds] : path.conditions) {
         if (holds && tag.kind == RouteTag::Kind::operation_kind)
-          row["kind"] = name_of(static_cast<OperationKind>(tag.number));
+          row.kind = name_of(static_cast<OperationKind>(tag.number));
         if (const std::string text = words_.detour(of.of, tag);
             holds && !text.empty() && !path.blockage && path.served > 0.9)
-          row["cause"] = {{"reason", "detour"}, {"text", text}, {"setting", "client"}};
+          row.cause = {.reason = "detour", .text = text, .setting = "client"};
       }
-      for (const RequestStep& each : path.example) row["example"].push_back(step(each));
-      json["rows"].push_back(std::move(row));
+      for (const RequestStep& each : path.example) row.example.push_back(step(each));
     }
-    return json;
+    return record;
   }
 
-  Json events(std::span<const ReasonLog::Entry> changes) const {
-    Json list = Json::array();
-    for (const ReasonLog::Entry& change : changes) {
-      list.push_back({{"at", seconds(change.at)},
-                      {"service", name(change.service)},
-                      {"text", words_.event(change)},
-                      {"setting", change.reason->setting},
-                      {"times", change.count}});
-    }
-    return list;
+  std::vector<summary::Event> events(std::span<const ReasonLog::Entry> changes) const {
+    return collect(changes, [&](const ReasonLog::Entry& each) {
+      return summary::Event{name(each.service), words_.event(each),
+                            std::string(each.reason->setting), seconds(each.at), each.count};
+    });
   }
 
-  Json conflicts(const Conflicts& of) const {
-    return {{"of", name(of.of)},
-            {"affected", of.affected},
-            {"verdict", of.verdict ? delay(*of.verdict) : Json()}};
+  summary::StaleSource stale_source(const StaleSource& source, const Trigger& trigger = {},
+                                    Time at = never) const {
+    summary::StaleSource record;
+    record.of = name(source.service);
+    record.source = source.kind;
+    if (source.node != no_endpoint) record.node = run_.world().endpoint(source.node).name();
+    if (source.filled_stale) record.filled_from = name(source.keeper);
+    record.share = source.share;
+    record.because = words_.why_stale(source, trigger, at);
+    return record;
   }
 
-  Json stale_source(const StaleSource& source, const Trigger& trigger = {}, Time at = never) const {
-    return {{"of", name(source.service)},
-            {"source", written_name(source.kind)},
-            {"node", source.node == no_endpoint ? Json(nullptr)
-                                                : Json(run_.world().endpoint(source.node).name())},
-            {"filled_from", source.filled_stale ? Json(name(source.keeper)) : Json(nullptr)},
-            {"share", source.share},
-            {"because", words_.why_stale(source, trigger, at)}};
+  summary::Step step(const RequestStep& of) const {
+    return {.node = run_.world().endpoint(of.node).name(),
+            .name = std::string(of.name),
+            .error = std::string(of.error == Error::none ? "" : name_of(of.error)),
+            .depth = of.depth,
+            .from = seconds(of.time.from),
+            .to = seconds(of.time.to),
+            .arrived = of.in_node ? seconds(of.in_node->from) : summary::Measured::unknown,
+            .replied = of.in_node ? seconds(of.in_node->to) : summary::Measured::unknown};
   }
 
- private:
-  bool is_service(OwnerId owner) const { return owner < scenario_.services.size(); }
-  std::string name(OwnerId owner) const { return words_.name(owner); }
-
-  Json step(const RequestStep& of) const {
-    Json json = {{"node", run_.world().endpoint(of.node).name()},
-                 {"name", of.name},
-                 {"depth", of.depth},
-                 {"from", seconds(of.time.from)},
-                 {"to", seconds(of.time.to)}};
-    if (of.in_node)
-      json.update({{"arrived", seconds(of.in_node->from)}, {"replied", seconds(of.in_node->to)}});
-    if (of.error != Error::none) json["error"] = name_of(of.error);
-    return json;
-  }
-
-  /// With a kind if its workload has others, and with a workload if there are others.
-  Json user(const HeavyUser& of) const {
+  /// It names the workload only if there are several, and the kind only if the workload has
+  /// several.
+  summary::Limit::User user(const HeavyUser& of) const {
     const WorkloadSettings& workload = scenario_.workloads[of.group.first];
     const auto kinds = std::ranges::count_if(workload.mix, [](double each) { return each > 0; }) +
                        std::ssize(workload.endpoints);
-    return {{"workload", scenario_.workloads.size() > 1 ? Json(workload.name) : Json()},
-            {"kind", kinds > 1 ? Json(name_of(of.group.second)) : Json()},
-            {"share", of.share},
-            {"share_of_requests", of.share_of_requests}};
+    return {scenario_.workloads.size() > 1 ? workload.name : "",
+            std::string(kinds > 1 ? name_of(of.group.second) : ""), of.share, of.share_of_requests};
   }
 
-  /// Of a node that has stopped since, only the time of that stop is known.
+  /// If a node has stopped since, only the time of that stop is known.
   bool had_cold_nodes(const ResourceKey& limit, const Episode& episode) const {
     if (!is_service(limit.of) ||
         (limit.kind->name != resources::cpu.name && limit.kind->name != resources::threads.name))
@@ -228,8 +246,7 @@ class DiagnosisWriter {
   }
 
   /// Says whether the packets that the trigger dropped were sent again.
-  void note_packet_loss(const Episode& episode, Json& trigger) const {
-    if (!episode.trigger.fault) return;
+  void note_packet_loss(const Episode& episode, summary::Trigger& trigger) const {
     const auto* link =
         std::get_if<LinkFault>(&scenario_.faults[episode.trigger.fault->fault].fault);
     if (link == nullptr || link->loss == 0) return;
@@ -238,11 +255,11 @@ class DiagnosisWriter {
                            link->bandwidth_factor < 1;
     if (tcp != nullptr && tcp->statistics().on_lossy_paths > 0 &&
         !tcp->statistics().lost_datagrams) {
-      if (!is_slower) trigger["retransmitted"] = true;
-      if (link->loss >= 0.2 && link->loss < 1) trigger["heavy_loss"] = true;
+      trigger.retransmitted = !is_slower;
+      trigger.heavy_loss = link->loss >= 0.2 && link->loss < 1;
     } else if (episode.symptom.kind == Symptom::Kind::errors && link->loss < 0.5 &&
                run_.world().connections == 0) {
-      trigger["datagrams"] = true;
+      trigger.datagrams = true;
     }
   }
 
@@ -252,9 +269,9 @@ class DiagnosisWriter {
            (scenario_.services[service].spare > 0 || is_autoscaled(scenario_.services, service));
   }
 
-  /// Unless the service has no parameter of that name.
-  void add_setting(Json& list, OwnerId owner, std::string_view setting, const char* role,
-                   std::string_view remedy) const {
+  /// Adds nothing if the service has no parameter of that name.
+  void add_setting(std::vector<SettingRef>& list, OwnerId owner, std::string_view setting,
+                   const char* role, std::string_view remedy) const {
     if (setting.empty() || owner == no_owner) return;
     std::string key(setting);
     if (!is_service(owner)) {
@@ -262,16 +279,12 @@ class DiagnosisWriter {
     } else if (scenario_.services[owner].model->parameters().find(key) == nullptr) {
       return;
     }
-    const Json entry = {{"group", is_service(owner) ? "services" : "workloads"},
-                        {"of", name(owner)},
-                        {"name", key},
-                        {"role", role},
-                        {"remedy", remedy}};
-    if (std::find(list.begin(), list.end(), entry) == list.end()) list.push_back(entry);
+    add_once(list, {is_service(owner) ? "services" : "workloads", name(owner), key, role,
+                    std::string(remedy)});
   }
 
-  Json settings(const Episode& of, const Json& json) const {
-    Json list = Json::array();
+  std::vector<SettingRef> settings(const Episode& of, const summary::Episode& record) const {
+    std::vector<SettingRef> list;
     for (const Blockage& each : of.blockages) {
       add_setting(list, each.service, each.example.obstacle.setting, "reason",
                   each.example.obstacle.remedy);
@@ -283,10 +296,8 @@ class DiagnosisWriter {
         add_setting(list, owner, reason->setting, "amplifier", reason->remedy);
       }
     }
-    if (of.limit) {
-      const Json& own = json["limit"]["settings"];
-      list.insert(of.metastable ? list.end() : list.begin(), own.begin(), own.end());
-    }
+    if (of.limit)
+      list.insert_range(of.metastable ? list.end() : list.begin(), record.limit->settings);
     for (const ReasonLog::Entry& change : of.changes) {
       add_setting(list, change.service, change.reason->setting, "event", change.reason->remedy);
     }
@@ -301,94 +312,88 @@ class DiagnosisWriter {
     return list;
   }
 
-  Json symptom(const Episode& episode) const {
+  summary::Symptom symptom(const Episode& episode) const {
     constexpr std::array metrics{"availability", "latency.p99", "stale_fraction", ""};
     const Symptom& of = episode.symptom;
-    Json json = {{"kind", written_name(of.kind)},
-                 {"operations", of.operations},
-                 {"affected", of.affected},
-                 {"timed_out", of.timed_out},
-                 {"value", of.value},
-                 {"usual", of.usual},
-                 {"metric", metrics.at(static_cast<std::size_t>(of.kind))},
-                 {"outage", seconds(of.outage)},
-                 {"outages", of.outages},
-                 {"full_outage", seconds(of.full_outage)},
-                 {"kinds", Json::array()},
-                 {"regions", Json::array()}};
-    if (!of.sides.empty()) json["sides"] = of.sides;
-    if (of.outages == 1) json["outage_from"] = seconds(of.outage_from);
-    if (of.regional_outage > Duration::zero())
-      json["regional_outage"] = seconds(of.regional_outage);
+    summary::Symptom record;
+    record.kind = of.kind;
+    record.metric =
+        of.gauge != nullptr ? of.gauge->figure : metrics.at(std::to_underlying(of.kind));
+    if (of.gauge != nullptr)
+      record.text = words_.text_of(*of.gauge->reason, episode.of, name(episode.of));
+    record.operations = of.operations;
+    record.affected = of.affected;
+    record.timed_out = of.timed_out;
+    record.value = of.value;
+    record.usual = of.usual;
+    record.outage = seconds(of.outage);
+    record.outages = of.outages;
+    record.full_outage = seconds(of.full_outage);
+    if (of.outages == 1) record.outage_from = seconds(of.outage_from);
+    if (of.regional_outage > Duration::zero()) record.regional_outage = seconds(of.regional_outage);
     if (of.partial_share > 0)
-      json["partial_before"] = {{"length", seconds(of.partial_before)},
-                                {"share", of.partial_share}};
-    for (const OperationKind kind : of.kinds) json["kinds"].push_back(name_of(kind));
-    for (const std::uint16_t region : of.regions) {
-      json["regions"].push_back(scenario_.topology.regions[region]);
-    }
-    if (of.gauge != nullptr) {
-      json["metric"] = of.gauge->figure;
-      json["text"] = words_.text_of(*of.gauge->reason, episode.of, name(episode.of));
-    }
-    return json;
+      record.partial_before = {seconds(of.partial_before), of.partial_share};
+    for (const OperationKind kind : of.kinds) record.kinds.emplace_back(name_of(kind));
+    for (const std::uint16_t region : of.regions)
+      record.regions.push_back(scenario_.topology.regions[region]);
+    record.sides = of.sides;
+    return record;
   }
 
-  Json fault(const FaultSpan& span) const {
+  summary::Fault fault(const FaultSpan& span) const {
     const FaultSettings& of = scenario_.faults[span.fault];
-    return {{"fault", of.label},
-            {"kind", of.kind},
-            {"what", of.what},
-            {"targets", named_targets(scenario_, of)},
-            {"services", words_.services_hit(of)},
-            {"from", seconds(span.from)}};
+    summary::Fault record;
+    record.fault = of.label;
+    record.kind = of.kind;
+    record.what = of.what;
+    record.targets = named_targets(scenario_, of);
+    record.services = words_.services_hit(of);
+    record.from = seconds(span.from);
+    return record;
   }
 
-  Json blockage(const Blockage& of) const {
+  summary::Cause blockage(const Blockage& of) const {
     const Obstacle& obstacle = of.example.obstacle;
     const Service& service = *run_.services()[of.service];
     const bool has_setting =
         service.settings().model->parameters().find(obstacle.setting) != nullptr &&
         !hides_setting(scenario_.services[of.service], obstacle.setting);
-    return {{"service", service.name()},
-            {"reason", obstacle.kind->name},
-            {"text", words_.blockage(of)},
-            {"setting", has_setting ? obstacle.setting : ""},
-            {"reached", obstacle.have},
-            {"needed", obstacle.need},
-            {"affected", of.requests},
-            {"share", of.share},
-            {"length", of.length ? Json(seconds(*of.length)) : Json()}};
+    return {.service = service.name(),
+            .reason = std::string(obstacle.kind->name),
+            .text = words_.blockage(of),
+            .setting = std::string(has_setting ? obstacle.setting : ""),
+            .affected = of.requests,
+            .share = of.share,
+            .length = of.length ? seconds(*of.length) : summary::Measured::unknown,
+            .reached = obstacle.have,
+            .needed = obstacle.need};
   }
 
-  /// `written`: the episode, with its limit and its delay.
-  Json causes(const Episode& of, const Json& written) const {
-    std::vector<Json> list;
-    list.reserve(of.causes.blocked.size());
-    for (const Blockage& each : of.causes.blocked) list.push_back(blockage(each));
+  /// `record` already has its limit, its filled pool and its delay.
+  std::vector<summary::Cause> causes(const Episode& of, const summary::Episode& record) const {
+    auto list = collect(of.causes.blocked, [&](const Blockage& each) { return blockage(each); });
     const auto add = [&](std::uint64_t requests, const char* reason, const std::string& service,
-                         const std::string& text, std::string_view setting) {
+                         const std::string& text, const std::vector<SettingRef>& settings = {}) {
       if (requests == 0) return;
-      list.push_back(
-          {{"service", service},
-           {"reason", reason},
-           {"text", text},
-           {"setting", setting},
-           {"reached", 0},
-           {"needed", 0},
-           {"affected", requests},
-           {"share", static_cast<double>(requests) / static_cast<double>(of.symptom.affected)},
-           {"length", nullptr}});
+      const double share = static_cast<double>(requests) / record.symptom.affected;
+      list.push_back({service,
+                      reason,
+                      text,
+                      settings.empty() ? "" : settings[0].name,
+                      requests,
+                      share,
+                      {},
+                      0,
+                      0});
     };
-    const auto add_limit = [&](std::uint64_t requests, const Json& limit) {
-      add(requests, "limit", limit["of"],
-          fmt::format("the limit was the {} of {}", limit["noun"].get<std::string>(),
-                      limit["of"].get<std::string>()),
-          limit["settings"].empty() ? "" : limit["settings"][0]["name"].get<std::string>());
+    const auto add_limit = [&](std::uint64_t requests, const summary::Limit& limit) {
+      add(requests, "limit", limit.of,
+          fmt::format("the limit was the {} of {}", limit.noun, limit.of), limit.settings);
     };
+    const std::string& slow = record.delay.of;
     std::uint64_t unknown = of.causes.unknown;
     if (of.limit) {
-      add_limit(of.causes.by_limit, written["limit"]);
+      add_limit(of.causes.by_limit, *record.limit);
       // A second limit of that service may have refused the rest.
       const ResourceUsage& first = of.limit->usage;
       for (const ResourceUsage& each :
@@ -398,24 +403,18 @@ class DiagnosisWriter {
           add_limit(std::exchange(unknown, 0), limit({each}));
       }
     } else if (of.filled && of.blockages.empty()) {
-      const Json pool = limit(*of.filled);
-      add(of.causes.by_delay, "delay", written["delay"]["of"],
-          fmt::format("the {} of {} was full of requests that waited for {}",
-                      pool["noun"].get<std::string>(), pool["of"].get<std::string>(),
-                      written["delay"]["of"].get<std::string>()),
-          pool["settings"].empty() ? "" : pool["settings"][0]["name"].get<std::string>());
+      add(of.causes.by_delay, "delay", slow,
+          fmt::format("the {} of {} was full of requests that waited for {}", record.filled->noun,
+                      record.filled->of, slow),
+          record.filled->settings);
     } else if (of.delay) {
-      const std::string owner = written["delay"]["of"];
-      add(of.causes.by_delay, "delay", owner,
-          of.delay->charge.kind == Charge::Kind::refusal
-              ? fmt::format("the {} of {} refused the requests",
-                            written["delay"]["noun"].get<std::string>(), owner)
-              : "requests failed or were held up at " + owner,
-          "");
+      add(of.causes.by_delay, "delay", slow,
+          record.delay.kind == DelayKind::refusal
+              ? fmt::format("the {} of {} refused the requests", record.delay.noun, slow)
+              : "requests failed or were held up at " + slow);
     }
-    cold_sort(list, std::greater{},
-              [](const Json& each) { return each["affected"].get<std::uint64_t>(); });
-    add(unknown, "unknown", "", "the cause was not found", "");
+    cold_sort(list, std::greater{}, [](const summary::Cause& each) { return each.affected.value; });
+    add(unknown, "unknown", "", "the cause was not found");
     return list;
   }
 
@@ -429,88 +428,69 @@ class DiagnosisWriter {
     });
   }
 
-  Json trigger(const Episode& episode) const {
+  summary::Trigger trigger(const Episode& episode) const {
     const Trigger& of = episode.trigger;
-    if (!of.fault && !of.surge && !of.start) return nullptr;
-    Json json = {{"fault", nullptr},
-                 {"kind", of.start ? "start" : "surge"},
-                 {"what", ""},
-                 {"from", of.surge ? seconds(of.surge->time.from) : 0.0},
-                 {"to", instant(of.end())},
-                 {"load", of.surge ? Json(of.surge->load) : Json()},
-                 {"usual_load", of.surge ? Json(of.surge->usual) : Json()}};
-    if (!of.fault) return json;
-    json.update(fault(*of.fault));
-    if (deploys_errors(scenario_.faults[of.fault->fault])) json["deploys_errors"] = true;
-    json.update(
-        {{"clients_in_minority", std::ranges::any_of(episode.blockages,
-                                                     [](const Blockage& each) {
-                                                       return each.example.obstacle.kind ==
-                                                                  &obstacles::minority_side &&
-                                                              each.share > 0.5;
-                                                     })},
-         {"blame", written_name(of.tested         ? Blame::tested
-                                : of.has_rivals() ? Blame::untested
-                                                  : Blame::no_rival)},
-         {"together", of.together}});
-    if (of.late) json["late"] = true;
-    for (const FaultSpan& each : of.faults) json["faults"].push_back(fault(each));
-    return json;
+    summary::Trigger record;
+    if (!of.fault && !of.surge && !of.start) return record;
+    record.kind = of.start ? "start" : "surge";
+    record.from = of.surge ? seconds(of.surge->time.from) : 0.0;
+    if (of.fault) static_cast<summary::Fault&>(record) = fault(*of.fault);
+    if (of.end() != never) record.to = seconds(of.end());
+    if (of.surge)
+      std::tie(record.load, record.usual_load) = std::pair(of.surge->load, of.surge->usual);
+    if (!of.fault) return record;
+    for (const FaultSpan& each : of.faults) record.faults.push_back(fault(each));
+    record.blame =
+        of.tested ? Blame::tested : (of.has_rivals() ? Blame::untested : Blame::no_rival);
+    record.together = of.together;
+    record.late = of.late;
+    record.clients_in_minority = std::ranges::any_of(episode.blockages, [](const Blockage& each) {
+      return each.example.obstacle.kind == &obstacles::minority_side && each.share > 0.5;
+    });
+    record.deploys_errors = deploys_errors(scenario_.faults[of.fault->fault]);
+    note_packet_loss(episode, record);
+    return record;
   }
 
-  Json delay(const Delay& of) const {
-    const ResourceKey& key = of.charge.resource;
+  summary::Delay delay(const std::optional<Delay>& of) const {
+    summary::Delay record;
+    if (!of) return record;
+    const ResourceKey& key = of->charge.resource;
     const bool link = key.kind != nullptr && key.of == no_owner;
-    const std::string place = link ? run_.recorder().resource_series().link_name(key)
-                              : is_service(key.of) ? scenario_.services[key.of].hop_name()
-                                                   : name(key.of);
-    return {{"kind", written_name(of.charge.kind)},
-            {"of", place},
-            {"resource", key.kind != nullptr ? Json(key.kind->name) : Json()},
-            {"noun", key.kind != nullptr ? Json(key.kind->noun) : Json()},
-            {"error", of.charge.error != Error::none ? Json(name_of(of.charge.error)) : Json()},
-            {"share", of.share},
-            {"seconds", of.seconds},
-            {"several_hops", of.several_hops}};
+    record.kind = of->charge.kind;
+    record.of = link                 ? run_.recorder().resource_series().link_name(key)
+                : is_service(key.of) ? scenario_.services[key.of].hop_name()
+                                     : name(key.of);
+    if (key.kind != nullptr)
+      std::tie(record.resource, record.noun) = std::pair(key.kind->name, key.kind->noun);
+    if (of->charge.error != Error::none) record.error = name_of(of->charge.error);
+    record.share = of->share;
+    record.seconds = of->seconds;
+    record.several_hops = of->several_hops;
+    return record;
   }
 
-  Json amplifier(const Amplifier& of) const {
-    return {{"text", words_.amplifier(of)}, {"of", name(of.of)}, {"factor", of.factor}};
-  }
-
-  Json events(const Episode& of) const {
-    Json list = events(of.changes);
-    if (of.split_brain) {
-      list.push_back({{"at", nullptr},
-                      {"service", name(*of.split_brain)},
-                      {"text", name(*of.split_brain) + " had two leaders at once (split brain)"},
-                      {"setting", ""}});
-    }
-    return list;
-  }
-
-  Json stale(const StaleSource& source, const Episode& episode, const Json& result) const {
-    Json guarantee;
+  summary::StaleSource stale(const StaleSource& source, const Episode& episode,
+                             const Json& result) const {
+    summary::StaleSource record =
+        stale_source(source, episode.trigger, episode.from() + (episode.to() - episode.from()) / 2);
     for (const std::string check : {"monotonic_reads", "read_your_writes"}) {
       for (const std::string& key : {check, check + " of " + name(source.keeper)}) {
         const Json& checks = result.at("checks");
-        if (checks.contains(key) && checks[key].at("verdict") == "invalid") guarantee = check;
+        if (checks.contains(key) && checks[key].at("verdict") == "invalid")
+          record.guarantee = check;
       }
     }
-    double behind = 0;
+    record.behind = 0;
     for (const Phase& phase : run_.phases()) {
       if (phase.to <= episode.from() || phase.from > episode.to()) continue;
       const Json& metrics = result.at("workloads").at(name(episode.of)).at("phases").at(phase.name);
       if (const Json& age = metrics.at("staleness").at("time_max"); !age.is_null())
-        behind = std::max(behind, age.get<double>());
+        record.behind = std::fmax(record.behind, age.get<double>());
     }
-    Json json =
-        stale_source(source, episode.trigger, episode.from() + (episode.to() - episode.from()) / 2);
-    json.update({{"behind", behind},
-                 {"unacknowledged", false},  // Format 1 has this key.
-                 {"lag", or_null(source.lag)},
-                 {"guarantee", guarantee}});
-    return json;
+    record.unacknowledged = false;  // Format 1 has this key.
+    if (source.lag) record.lag = *source.lag;
+    return record;
   }
 
   const Run& run_;
@@ -520,40 +500,18 @@ class DiagnosisWriter {
 
 }  // namespace
 
-Json diagnosis_json(const Run& run, const Diagnosis& diagnosis, const Json& result) {
-  const DiagnosisWriter writer(run);
-  Json json = {{"bottleneck", nullptr}, {"episodes", Json::array()}};
-  if (diagnosis.bottleneck) {
-    json["bottleneck"] = writer.limit(*diagnosis.bottleneck);
-    json["bottleneck"]["load"] = diagnosis.load;
+void add_diagnosis(const Run& run, const Diagnosis& diagnosis, Analysis& analysis) {
+  const summary::Diagnosis record = DiagnosisWriter(run).diagnosis(diagnosis, analysis.result);
+  analysis.result["diagnosis"] = summary::json_of<summary::Form::result>(record);
+  for (const summary::Episode& each : record.episodes) {
+    const auto& shards = each.shards;
+    if (!shards || !shards->outage_from.known() || shards->could_serve || each.symptom.outage > 0)
+      continue;
+    const Time from{from_seconds(shards->outage_from)};
+    add_outage_of_keys(run, {from, from + from_seconds(shards->outage)},
+                       analysis.result["workloads"][each.of]["phases"]);
   }
-  if (const auto& busiest = diagnosis.busiest) {
-    json["busiest"] = writer.limit({busiest->usage});
-    json["busiest"].update({{"from", seconds(busiest->time.from)},
-                            {"until", seconds(busiest->time.to)},
-                            {"load", busiest->load}});
-  }
-  for (const Episode& episode : diagnosis.episodes) {
-    json["episodes"].push_back(writer.episode(episode, result));
-  }
-  if (diagnosis.paths) json["paths"] = writer.paths(*diagnosis.paths);
-  if (!diagnosis.events.empty()) json["events"] = writer.events(diagnosis.events);
-  for (const Conflicts& each : diagnosis.conflicts)
-    json["conflicts"].push_back(writer.conflicts(each));
-  for (const auto& [owner, source] : diagnosis.stale) {
-    const std::string& workload = run.history().workloads[owner - run.services().size()];
-    json["stale"][workload] = writer.stale_source(source);
-  }
-  for (const OwnerId service : diagnosis.split_brain) {
-    json["split_brain"].push_back(run.scenario().services[service].name);
-  }
-  for (const auto& [service, cause, because] : diagnosis.losses) {
-    json["losses"][run.scenario().services[service].name] = {{"cause", written_name(cause)},
-                                                             {"because", because}};
-  }
-  if (Json found = sharding_json(run, diagnosis); !found.is_null()) json["sharding"] = found;
-  if (diagnosis.omitted > 0) json["episodes_omitted"] = diagnosis.omitted;
-  return json;
+  if (!diagnosis.episodes.empty()) analysis.worst_episode_end = diagnosis.episodes.front().to();
 }
 
 Json resources_json(const Run& run, Time from, Time to) {
@@ -563,7 +521,10 @@ Json resources_json(const Run& run, Time from, Time to) {
   for (const ResourceUsage& usage : series.usage(series.between(from, to))) {
     const bool idle_client = usage.key.of != no_owner && usage.key.of >= run.services().size() &&
                              usage.utilisation < 0.5 && usage.refused == 0;
-    if (!idle_client) list.push_back(writer.resource(usage));
+    if (idle_client) continue;
+    Json& entry =
+        list.emplace_back(summary::json_of<summary::Form::result>(writer.resource(usage)));
+    for (const char* only_of_limits : {"share", "user", "settings"}) entry.erase(only_of_limits);
   }
   return list;
 }

@@ -2,16 +2,17 @@
 #pragma once
 
 #include "sim/run/diagnosis/diagnosis.hpp"
-#include "sim/scenario/json/document.hpp"
+#include "sim/run/result/result.hpp"
 
 namespace faultline {
 
-/// `result`: with its workloads and checks.
-Json diagnosis_json(const Run& run, const Diagnosis& diagnosis, const Json& result);
+/// Adds `diagnosis`, and the outages that hit only some keys. The result must already have its
+/// workloads and its checks.
+void add_diagnosis(const Run& run, const Diagnosis& diagnosis, Analysis& analysis);
 
-/// By name of the phase.
+/// Returns the resources of each phase, by its name.
 Json resources_json(const Run& run);
-/// One of its lists, for any stretch of the run.
+/// Returns the resources of any stretch of the run.
 Json resources_json(const Run& run, Time from, Time to);
 
 }  // namespace faultline

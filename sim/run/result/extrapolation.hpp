@@ -7,7 +7,7 @@
 
 namespace faultline {
 
-/// Changes nothing at full size. Call it before expectations are judged.
+/// Changes nothing at full size. Call it before expectations are checked.
 void extrapolate(const Scenario& scenario, Analysis& analysis);
 
 /// The service or link that would be overloaded at full size in this phase, though it was not in

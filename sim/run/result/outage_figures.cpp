@@ -88,7 +88,7 @@ WorkloadOutages::WorkloadOutages(const Run& run, std::uint16_t workload)
   if (summary_.max_latency > default_deadline)
     deadlines_.usual = deadline_of(*all, run.spans().empty() ? never : run.spans().front().from);
   for (const Phase& phase : run.phases()) {
-    // Of its second half, as far as that was over before the next phase.
+    // Only the requests of its second half count, if they were over before the next phase.
     const Time until = phase.to - late_;
     const ArrivalRange range = intended_in(*all, phase.from + (phase.to - phase.from) / 2, until);
     harmless_.push_back(!phase.active.empty() && range.size() > 0 &&
@@ -160,7 +160,7 @@ Json WorkloadOutages::longest_of_any_group(Time from, Time to, bool with_start_u
     all.emplace_back(&group, outage_json(outages, from, to));
     longest = std::max(longest, all.back().second["longest"].get<double>());
   }
-  // Of groups that had the same outage, the widest has most requests to measure it by.
+  // If groups had the same outage, the widest has most requests to measure it by.
   return std::ranges::min(all, {},
                           [=](const std::pair<const Group*, Json>& each) {
                             const auto own = each.second["longest"].get<double>();
@@ -230,23 +230,14 @@ Json WorkloadOutages::recoveries() const {
   return list;
 }
 
-void add_outages_of_keys(const Run& run, Json& result) {
-  for (const Json& episode : member_at(result, {"diagnosis", "episodes"})) {
-    const Json& shards = member_at(episode, {"shards"});
-    if (!shards.contains("outage_from") || shards["could_serve"] == true ||
-        episode["symptom"]["outage"] > 0)
-      continue;
-    const Time from{from_seconds(shards["outage_from"].get<double>())};
-    const std::array outages{Outage{from, from + from_seconds(shards["outage"].get<double>())}};
-    Json& phases = result["workloads"][episode["of"].get<std::string>()]["phases"];
-    const auto add = [&](const std::string& name, Time start, Time end) {
-      Json& metrics = phases[name]["outage"];
-      if (const Json own = outage_json(outages, start, end); own["longest"] > metrics["longest"])
-        metrics.update(own);
-    };
-    add("all", Time{}, never);
-    for (const Phase& phase : run.phases()) add(phase.name, phase.from, phase.to);
-  }
+void add_outage_of_keys(const Run& run, const Outage& outage, Json& phases) {
+  const auto add = [&](const std::string& name, Time start, Time end) {
+    Json& metrics = phases[name]["outage"];
+    const Json own = outage_json(std::array{outage}, start, end);
+    if (own["longest"] > metrics["longest"]) metrics.update(own);
+  };
+  add("all", Time{}, never);
+  for (const Phase& phase : run.phases()) add(phase.name, phase.from, phase.to);
 }
 
 Json understated_percentiles(const Json& metrics) {

@@ -57,8 +57,8 @@ class WorkloadOutages {
 /// lie above them: "latency.p99", "kinds.put.latency.p99".
 Json understated_percentiles(const Json& metrics);
 
-/// Adds to the outages of a result those that only some keys had, which its diagnosis has found.
-void add_outages_of_keys(const Run& run, Json& result);
+/// Adds an outage that only some keys had to the metrics of a workload's `phases`.
+void add_outage_of_keys(const Run& run, const Outage& outage, Json& phases);
 
 /// When nodes of any service began to lead.
 std::vector<Time> election_times(const Run& run);

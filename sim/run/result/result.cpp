@@ -159,9 +159,8 @@ class Analyst {
     result["measured"] = std::move(measured_);
     if (run_.large()) result["sampling"]["checks"] = std::move(sampled_checks_);
     if (Json tcp = tcp_json(run_); !tcp.is_null()) result["tcp"] = std::move(tcp);
-    result["diagnosis"] = diagnosis_json(
-        run_, diagnose({run_, outages_, stale_, analysis_.series}, attributor), result);
-    add_outages_of_keys(run_, result);
+    add_diagnosis(run_, diagnose({run_, outages_, stale_, analysis_.series}, attributor),
+                  analysis_);
     extrapolate(scenario_, analysis_);
     add_bill(run_, result);
     result["expectations"] = judge_expectations(scenario_, result, analysis_.expectations_met);

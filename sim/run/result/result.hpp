@@ -37,6 +37,7 @@ struct Analysis {
   std::vector<Deadlines> deadlines{};   ///< Each workload of the scenario has its own.
   std::vector<bool> stale{};            ///< by operation; empty if no read was
   std::vector<OperationId> inverted{};  ///< These reads ascend.
+  Time worst_episode_end{};             ///< It is 0 if the diagnosis has no episode.
 };
 
 struct Attributor;

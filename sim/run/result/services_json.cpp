@@ -352,7 +352,7 @@ class ServiceAnalyst {
     return most * static_cast<double>(requests.size()) / all;
   }
 
-  /// Those of the figures that not every service has which keeps data.
+  /// Lists the metrics that not every store has.
   static Json own_figures(const Figures& figures) {
     Json own = Json::array();
     const Figures& shared = faultline::figures_of_replicas();

@@ -33,7 +33,7 @@ class ShardedService {
     return count;
   }
 
-  /// Of each shard that has any.
+  /// Returns each shard's share of the keys, leaving out empty shards.
   std::map<std::uint32_t, double> key_shares(Time at) const {
     const std::uint64_t count = std::min<std::uint64_t>(layout_.keys, 50'000);
     std::map<std::uint32_t, double> shares;

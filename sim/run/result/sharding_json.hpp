@@ -3,14 +3,14 @@
 #pragma once
 
 #include "sim/run/diagnosis/diagnosis.hpp"
-#include "sim/scenario/json/json.hpp"
+#include "sim/summary/diagnosis.hpp"
 
 namespace faultline {
 
-/// The shards that could not serve in the episode, and their share of the keys. Null if none.
-Json blocked_shards_json(const Run& run, const Episode& episode);
+/// Returns the shards that could not serve in the episode, and their share of the keys.
+std::optional<summary::BlockedShards> blocked_shards(const Run& run, const Episode& episode);
 
-/// By service: its "reshardings", its "hot_shard" and its "fan_out", as far as it had any.
-Json sharding_json(const Run& run, const Diagnosis& diagnosis);
+/// Returns the moves, the hot shard and the fan-out of each service that had any.
+summary::Named<summary::Sharding> sharding_of(const Run& run, const Diagnosis& diagnosis);
 
 }  // namespace faultline

@@ -302,12 +302,7 @@ Time end_of_replay(const Run& run, const Analysis& analysis) {
   if (has_shards(run)) return never;
   const Duration duration = run.scenario().duration;
   Time until = (run.spans().empty() ? Time{} : run.spans().front().from) + duration / 5;
-  const Json& episodes = member_at(analysis.result, {"diagnosis", "episodes"});
-  if (!episodes.empty()) {
-    const Json& end = member_at(episodes.front(), {"to"});
-    if (!end.is_number()) return never;
-    until = std::max(until, Time{from_seconds(end.get<double>())} + duration / 15);
-  }
+  until = std::max(until, analysis.worst_episode_end + duration / 15);
   for (const AnomalyExample& each : plan_replay(run, analysis, false).examples())
     until = std::max(until, each.horizon());
   return until < Time{duration * 2 / 3} ? until : never;
