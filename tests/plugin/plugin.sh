@@ -92,13 +92,15 @@ expect 2 report result
 grep -qF "$work/prefix/share/faultline/report/report.mjs is missing" err ||
   complain "without its report program: $(< err)"
 
-# ---- plug-ins can do what built-in models can ----------------------------------------------------
-# A folder "histories" has checkers for `faultline check`, which takes no plug-ins.
+# ---- the headers of the manual, and of the model that it rebuilds, are installed -----------------
 tree=$source/../..
 while read -r header; do
   [[ -f prefix/include/faultline/$header ]] || complain "$header is needed, but not installed"
-done < <(grep -rhoP --exclude-dir=histories '^#include ("sim|<faultline)/\K[^">]+' \
-  "$tree/models" prefix/include | sort -u)
+done < <({
+  grep -rhoP '^#include ("sim|<faultline)/\K[^">]+' "$tree/models/caching/cache" prefix/include
+  sed -n '/^## Seams/,/^## Building/p' "$tree/docs/internals/architecture.md" |
+    grep -hoP '\.\./sim/\K\S+?\.hpp' - "$tree/docs/reference/plugin-api.md" "$tree/models/README.md"
+} | sort -u)
 if [[ $mode != --quick ]]; then
   build_project cache "$source/cache" -DMODEL="$tree/models/caching/cache"
   stampede=("$tree/scenarios/cache/stampede.json" --no-report --plugin cache/libcache_copy.so)

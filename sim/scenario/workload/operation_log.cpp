@@ -3,6 +3,7 @@
 #include <limits>
 #include <vector>
 
+#include "sim/check/history/run_history.hpp"
 #include "sim/scenario/workload/parts.hpp"
 
 namespace faultline {

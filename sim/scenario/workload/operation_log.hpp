@@ -4,7 +4,6 @@
 #include <cstdint>
 #include <span>
 
-#include "sim/check/history/run_history.hpp"
 #include "sim/model/request.hpp"
 #include "sim/scenario/workload/workload.hpp"
 
