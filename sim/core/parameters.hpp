@@ -120,7 +120,15 @@ struct ParameterInfo {
     cpu_share,          ///< the share of the work that takes a core
     client_mode,        ///< how the service's own calls handle failed nodes
     health_interval,    ///< the time between health checks of the upstream
-    slow_state          ///< if set and not 0/s, the model is not stationary (catalog.hpp)
+    slow_state,         ///< if set and not 0/s, the model is not stationary (catalog.hpp)
+    durability,         ///< chooses "memory", "group", "write" or "fsync" (durable.hpp)
+    log_sync,           ///< "blocking" makes reads wait for the sync of the log
+    isolation,          ///< chooses the isolation level of transactions
+    partitioner,        ///< chooses how keys are assigned to shards
+    move_rate,          ///< the bandwidth at which a store moves its data to other nodes
+    site_policy,        ///< a name's "weighted", "nearest" or "failover" chooses a site
+    site_weights,       ///< the weights of those sites, such as "9,1"
+    scaled_resource     ///< chooses whether an autoscaler changes "nodes" or "cores"
   };
   std::vector<Role> roles{};
   bool has(Role role) const { return std::ranges::find(roles, role) != roles.end(); }

@@ -57,7 +57,6 @@ struct FetchRows {
   static constexpr std::string_view name = "fetch rows";
   using Reply = Bundle;
   static constexpr bool bulk = true;
-  explicit FetchRows(Shared<KeySet> of) : keys(std::move(of)) {}
   Bytes bytes() const { return 64; }  // keys move by ranges, of themselves or of their hashes
 
   Shared<KeySet> keys;
@@ -180,7 +179,6 @@ struct RowsCopied {
 struct CopyRows {
   static constexpr std::string_view name = "copy rows";
   using Reply = RowsCopied;
-  explicit CopyRows(FetchRows what) : wanted(std::move(what)) {}
   Bytes bytes() const { return 32 + wanted.bytes(); }
   /// Sent by a connection: rows that come twice could undo what clients have written since.
   bool once() const { return true; }

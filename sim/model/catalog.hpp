@@ -9,7 +9,7 @@
 //     static const ParameterTable<Parameters>& parameters();      // the one list of parameters
 //     static void settle(Parameters&, const ServiceView&, Settlement&);
 //     static Claims claims(const Parameters&, const ServiceView&);
-//     static Contact contact(const Parameters&);
+//     static Contact contact(const Parameters&);                  // if not the nearest node
 //     static TokenScope token_scope(const Parameters&);           // if not of each key
 //     static JoinTokens join_tokens(const Parameters&);           // if caches may join them
 //     static constexpr bool answers = false;                      // if nobody sends it requests
@@ -49,6 +49,7 @@
 #pragma once
 
 #include <algorithm>
+#include <cstdint>
 #include <functional>
 #include <map>
 #include <memory>
@@ -56,6 +57,7 @@
 #include <string>
 #include <string_view>
 #include <type_traits>
+#include <utility>
 #include <vector>
 
 #include "sim/core/parameters.hpp"
@@ -102,6 +104,20 @@ struct Conduct {
   std::string inverted_because{};
   /// How a service without data weakens the store behind it, such as "answers reads from a cache".
   std::string weakens{};
+
+  /// Each is a condition of linearizability: its key in results, and a clause with the setting.
+  std::vector<std::pair<std::string, std::string>> guarantee_assumes{};
+  /// Clock skew loses writes because of this setting, such as "write_versions = clock".
+  std::string skew_loses_because{};
+  bool clients_stamp_writes = false;  ///< The clocks of clients order the writes.
+  bool has_write_level_one = false;   ///< A named write quorum stands for a single replica.
+  bool has_snapshots = false;         ///< Data in memory is saved to disk from time to time.
+  bool has_manual_failover = false;   ///< Only an operator replaces a failed leader.
+
+  /// Where a model with the interface ConditionalWrites tests a write's condition.
+  enum class ConditionTest : std::uint8_t { at_leader, by_paxos, in_region };
+  ConditionTest condition_test = ConditionTest::at_leader;
+  bool ignores_conditions = false;  ///< Its settings leave it without conditional writes.
 };
 
 /// What settle() has to say: derived values to tell the user of, and combinations that cannot be.

@@ -108,7 +108,7 @@ void Context::Occupy::submit() {
   if (self.device_ == Device::cpu) {
     endpoint.meter().add_cpu(job.busy);
   } else if (self.device_ == Device::disk_sync) {
-    endpoint.meter().add_sync(job.submitted, endpoint.queue().now(), job.busy);
+    endpoint.meter().add_sync(job.busy);
   } else {
     endpoint.meter().add_disk(job.busy);
   }

@@ -32,24 +32,27 @@ template <class P>
 Parameter<P> durability_choice(
     Durability P::*member, std::string sentence,
     std::string memory = "nothing: a crash loses all of the node's data") {
-  return choice(
-      "durability", member, std::move(sentence),
-      {{"memory", Durability::memory, std::move(memory)},
-       {"write", Durability::write, "a process crash: the write has reached the OS page cache"},
-       {"fsync", Durability::fsync, "a power loss: the write is synced to disk"}});
+  return choice("durability", member, std::move(sentence),
+                {{"memory", Durability::memory, std::move(memory)},
+                 {"write", Durability::write,
+                  "a process crash: the write has reached the OS page cache"},
+                 {"fsync", Durability::fsync, "a power loss: the write is synced to disk"}})
+      .as(ParameterInfo::Role::durability);
 }
 
 /// The same for a model of which a node stands for a group of machines: what is in its memory
 /// outlives a crash of its process without any file.
 template <class P>
 Parameter<P> group_durability_choice(Durability P::*member, std::string sentence) {
-  return choice(
-      "durability", member, std::move(sentence),
-      {{"group", Durability::memory,
-        "not modelled: a node stands for a replica group that never fails as a whole, so a process "
-        "crash loses no data"},
-       {"write", Durability::write, "a process crash: the write has reached the OS page cache"},
-       {"fsync", Durability::fsync, "a power loss: the write is synced to disk"}});
+  return choice("durability", member, std::move(sentence),
+                {{"group", Durability::memory,
+                  "not modelled: a node stands for a replica group that never fails as a whole, so "
+                  "a process "
+                  "crash loses no data"},
+                 {"write", Durability::write,
+                  "a process crash: the write has reached the OS page cache"},
+                 {"fsync", Durability::fsync, "a power loss: the write is synced to disk"}})
+      .as(ParameterInfo::Role::durability);
 }
 
 class DurableState {

@@ -53,10 +53,6 @@ struct World {
   EndpointId running = no_endpoint;  ///< whose code runs now, or ran last
   Duration equally_near{};  ///< Callers that know nothing of zones tell no shorter distances apart.
 
-  /// The distance by which callers rank the nodes of a service.
-  Duration rough_distance(HostId from, HostId to) const {
-    return from == to ? distance(from, to) : std::max(distance(from, to), equally_near);
-  }
   bool wants_text() const { return tracer != nullptr && tracer->wants_text; }
   /// The entry of `shared` with this name, made when it is first asked for.
   template <class State>
@@ -327,6 +323,15 @@ inline void Waiter::wake() {
     waiting.resume();
   }
   world.cause = waker;
+}
+
+/// Returns the function by which a caller on `host` ranks the nodes of a service.
+inline auto distance_from(const World& world, HostId host, bool knows_zones) {
+  return [&world, host, knows_zones](EndpointId node) {
+    const HostId other = world.endpoint(node).host();
+    const Duration exact = world.distance(host, other);
+    return knows_zones || host == other ? exact : std::max(exact, world.equally_near);
+  };
 }
 
 }  // namespace faultline

@@ -230,6 +230,9 @@ class ModelNode : public Node {
   using Node::Node;
   using Node::on;
 
+  /// Clients ask the nearest node, unless the model declares this hook itself (catalog.hpp).
+  static Contact contact(const auto& /*parameters*/) { return Contact::nearest; }
+
  protected:
   EndpointId self() const { return context_.self(); }
   std::span<const EndpointId> nodes() const { return context_.nodes(); }

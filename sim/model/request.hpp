@@ -175,8 +175,6 @@ struct Request {
   static constexpr std::string_view name = "request";
   using Reply = Response;
 
-  Request() = default;
-
   /// Of a transaction: its first. Of a query: which of the attribute's values it asks for.
   Key key = 0;
   Value value = nil;  ///< to write
@@ -283,8 +281,6 @@ struct Response {
   static constexpr std::string_view name = "response";
   /// Of a transaction or a set. A key may have more siblings.
   static constexpr std::size_t most_values = 8;
-
-  Response() = default;  // declared, as for Request
 
   /// None for a key never written. Of a transaction, what each of its keys held before it, nil
   /// included; so of a write, if the service says that: those that answer queries do.

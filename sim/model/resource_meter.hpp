@@ -13,8 +13,6 @@ struct ResourceUse {
   Duration cpu{0};
   Duration disk{0};
   Duration sync{0};  ///< the part of `disk` that went into syncs
-  std::uint64_t syncs = 0;
-  std::uint64_t overlapping_syncs = 0;  ///< issued while another sync of the node was in flight
   double busy_thread_seconds = 0;
   double thread_seconds = 0;  ///< busy or idle; 0 if the node has no thread pool
 };
@@ -31,13 +29,9 @@ class ResourceMeter {
   }
   void add_cpu(Duration busy) { use_.cpu += busy; }
   void add_disk(Duration busy) { use_.disk += busy; }
-  /// A sync that was issued at `issued` has ended.
-  void add_sync(Time issued, Time now, Duration busy) {
+  void add_sync(Duration busy) {
     use_.disk += busy;
     use_.sync += busy;
-    ++use_.syncs;
-    if (issued < last_sync_) ++use_.overlapping_syncs;
-    last_sync_ = now;
   }
 
   ResourceUse use(Time now) const {
@@ -54,7 +48,6 @@ class ResourceMeter {
 
   ResourceUse use_;
   Time since_{};
-  Time last_sync_{};
   std::int64_t busy_ = 0;
   std::int64_t size_ = 0;
 };

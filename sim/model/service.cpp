@@ -107,6 +107,10 @@ void Service::remove(std::size_t number) {
   if (!instance.installed) return;
   instance.installed = false;
   --views_[copy_of(number)].running;
+  shut_down(instance);
+}
+
+void Service::shut_down(Instance& instance) {
   if (instance.node) instance.node->hang_up();
   if (!instance.crashed) instance.endpoint.refuse_connections(true);
   stop(instance);
@@ -176,9 +180,7 @@ void Service::follow_roster(std::size_t number) {
   if (world_.observer != nullptr) world_.observer->members_changed(instance.endpoint.id());
   deployment_->set_registered(number, true);
   if (state_of(number) == MemberState::absent) {
-    if (instance.node) instance.node->hang_up();
-    if (!instance.crashed) instance.endpoint.refuse_connections(true);
-    stop(instance);
+    shut_down(instance);
     erase_disk(instance);
   }
   reconfigure(copy_of(number));

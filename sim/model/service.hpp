@@ -149,6 +149,8 @@ class Service {
   struct Instance;
   void run_if_due(Instance& instance);
   void stop(Instance& instance);
+  /// Stops a node in an orderly way, which closes its connections.
+  void shut_down(Instance& instance);
   void erase_disk(Instance& instance);
 
   World& world_;

@@ -36,7 +36,6 @@ class StoreNode : public ModelNode<Self> {
   }
   static void settle(Parameters&, const ServiceView&, Settlement&) {}
   static Claims claims(const Parameters&, const ServiceView&) { return {}; }
-  static Contact contact(const Parameters&) { return Contact::nearest; }
   static std::vector<EndpointId> replica_nodes(const Parameters&, const ServiceView& service, Key) {
     return service.nodes;
   }

@@ -23,7 +23,6 @@ namespace faultline::cache {
 struct Summary {
   static constexpr std::string_view name = "summary";
   using Reply = void;
-  explicit Summary(Shared<BloomFilter> held) : keys(std::move(held)) {}
   Bytes bytes() const { return bytes_beside_data + keys->bytes(); }
   Shared<BloomFilter> keys;
 };

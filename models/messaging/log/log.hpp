@@ -30,7 +30,6 @@ class Log final : public ModelNode<Log>, public messaging::Broker {
   static const ParameterTable<Parameters>& parameters();
   static void settle(Parameters& parameters, const ServiceView& service, Settlement& out);
   static Claims claims(const Parameters& parameters, const ServiceView& service);
-  static Contact contact(const Parameters&) { return Contact::nearest; }
   static DataKind data_kind(const Parameters&) { return DataKind::opaque; }
   static bool serves(const Parameters&, OperationKind kind) { return messaging::publishes(kind); }
   /// Those of the first partition, whatever the key: faults aim at its leader and followers.

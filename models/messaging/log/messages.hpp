@@ -53,7 +53,6 @@ struct RequestFor {
 /// The active controller's heartbeat, with the metadata.
 struct Announce : RequestFor<Ack> {
   static constexpr std::string_view name = "metadata update";
-  Announce() = default;
   std::uint64_t term = 0;
   Shared<Metadata> metadata;
 };
@@ -76,7 +75,6 @@ struct BrokerHeartbeat : RequestFor<Ack> {
 
 struct AlterPartitions : RequestFor<Ack> {
   static constexpr std::string_view name = "alter partitions";
-  AlterPartitions() = default;
   Bytes bytes() const { return header_bytes + 24 * in_sync.size(); }
   Shared<Metadata> basis;
   std::vector<std::pair<PartitionId, ReplicaSet>> in_sync;
@@ -91,7 +89,6 @@ struct Handshake : RequestFor<Ack> {
 
 struct MetadataReply : Ack {
   static constexpr std::string_view name = "metadata";
-  MetadataReply() = default;
   Bytes bytes() const { return header_bytes + (metadata ? 30 * metadata->partitions.size() : 0); }
   Shared<Metadata> metadata;
 };
@@ -102,7 +99,6 @@ struct GetMetadata : RequestFor<MetadataReply> {
 
 struct Produced : Ack {
   static constexpr std::string_view name = "produced";
-  Produced() = default;
   Bytes bytes() const { return header_bytes + 24 * results.size(); }
   Status result(std::size_t i) const { return accepted() ? results[i] : status; }
   List<Status> results;
@@ -117,7 +113,6 @@ struct Produce : RequestFor<Produced> {
     /// Kafka's producer says so by a new epoch.
     bool oldest = false;
   };
-  Produce() = default;
   Bytes bytes() const { return header_bytes + size; }
   Shared<List<Item>> items;
   Bytes size = 0;
@@ -149,7 +144,6 @@ struct FetchedData {
 
 struct Fetched : Ack {
   static constexpr std::string_view name = "records";
-  Fetched() = default;
   Bytes bytes() const {
     return header_bytes + (data ? data->size + 32 * data->partitions.size() : 0);
   }
@@ -160,7 +154,6 @@ struct Fetched : Ack {
 struct Fetch : RequestFor<Fetched> {
   static constexpr std::string_view name = "fetch";
   static constexpr Duration max_wait = std::chrono::milliseconds(500);
-  Fetch() = default;
   Bytes bytes() const { return header_bytes + 24 * changes.size(); }
   std::uint32_t session = 0;
   std::uint64_t sequence = 0;
@@ -173,7 +166,6 @@ struct Fetch : RequestFor<Fetched> {
 
 struct OffsetsReply : Ack {
   static constexpr std::string_view name = "offsets";
-  OffsetsReply() = default;
   Bytes bytes() const { return header_bytes + 12 * offsets.size(); }
   Offsets offsets;
 };
@@ -181,7 +173,6 @@ struct OffsetsReply : Ack {
 /// The reply has those of the partitions that the broker leads.
 struct ListOffsets : RequestFor<OffsetsReply> {
   static constexpr std::string_view name = "list offsets";
-  ListOffsets() = default;
   std::vector<PartitionId> partitions;
   bool read_committed = false;
 };
@@ -196,7 +187,6 @@ struct GroupRequest : RequestFor<R> {
 
 struct Assignment : Ack {
   static constexpr std::string_view name = "assignment";
-  Assignment() = default;
   Bytes bytes() const { return header_bytes + 4 * partitions.size(); }
   std::vector<PartitionId> partitions;
 };
@@ -204,7 +194,6 @@ struct Assignment : Ack {
 /// Kafka's JoinGroup and SyncGroup in one. It is repeated until the rebalance is complete.
 struct JoinGroup : GroupRequest<Assignment> {
   static constexpr std::string_view name = "join group";
-  JoinGroup() = default;
   std::uint32_t round = 0;  ///< counts the member's joins
   std::vector<PartitionId> owned;
   const ConsumerSettings* settings = nullptr;
@@ -222,13 +211,11 @@ struct LeaveGroup : GroupRequest<Ack> {
 /// transactional ids, which aborts the previous owner's open transaction.
 struct FetchOffsets : GroupRequest<OffsetsReply> {
   static constexpr std::string_view name = "fetch offsets";
-  FetchOffsets() = default;
   std::vector<PartitionId> partitions;
 };
 
 struct CommitOffsets : GroupRequest<Ack> {
   static constexpr std::string_view name = "commit offsets";
-  CommitOffsets() = default;
   Bytes bytes() const { return header_bytes + 12 * offsets.size(); }
   Offsets offsets;
 };
@@ -237,7 +224,6 @@ struct CommitOffsets : GroupRequest<Ack> {
 struct UpdateTransaction : GroupRequest<Ack> {
   static constexpr std::string_view name = "update transaction";
   enum class Action : std::uint8_t { add_partitions, commit, abort };
-  UpdateTransaction() = default;
   Bytes bytes() const { return header_bytes + 4 * outputs.size() + 12 * offsets.size(); }
   Action action = Action::add_partitions;
   ProducerId producer = 0;

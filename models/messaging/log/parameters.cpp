@@ -126,7 +126,8 @@ const ParameterTable<Parameters>& Log::parameters() {
       choice(
           "durability", &P::durability, "what an append survives before a replica acknowledges it",
           {{"write", Durability::write, "a process crash: it is in the OS page cache"},
-           {"fsync", Durability::fsync, "a power loss: it is synced to disk (flush.messages=1)"}}),
+           {"fsync", Durability::fsync, "a power loss: it is synced to disk (flush.messages=1)"}})
+          .as(ParameterInfo::Role::durability),
       period("flush_interval", &P::flush_interval, "how often the page cache is synced to disk")
           .also("log.flush.interval.ms"),
       number("dirty_limit", &P::dirty_limit, Unit::size,

@@ -99,7 +99,6 @@ class Notifier : public ModelNode<Notifier> {
   static const ParameterTable<Parameters>& parameters();
   static void settle(Parameters& parameters, const ServiceView& service, Settlement& out);
   static const Figures& figures();
-  static Contact contact(const Parameters&) { return Contact::nearest; }
   static bool serves(const Parameters&, OperationKind kind) { return is_of_registers(kind); }
 
   Notifier(Context& context, const Parameters& parameters);

@@ -56,7 +56,6 @@ class Outbox final : public ModelNode<Outbox> {
   static const ParameterTable<Parameters>& parameters();
   static void settle(Parameters& parameters, const ServiceView& service, Settlement& out);
   static const Figures& figures();
-  static Contact contact(const Parameters&) { return Contact::nearest; }
   static bool serves(const Parameters&, OperationKind) { return false; }
   static bool passes_on(const Parameters&, std::size_t, OperationKind) { return false; }
   static std::unique_ptr<Monitor> monitor(const Parameters& parameters, const Service& service) {

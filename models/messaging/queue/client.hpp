@@ -15,8 +15,6 @@ struct Parameters;
 struct Opened {
   static constexpr std::string_view name = "opened";
   static Bytes bytes() { return 32; }
-  Opened() = default;
-  Opened(Socket::Address at, std::uint64_t in) : address(std::move(at)), term(in) {}
   bool accepted() const { return term > 0; }
 
   Socket::Address address;
@@ -30,7 +28,6 @@ struct Open {
   /// How long a node that does not lead waits for the outcome of an election.
   static constexpr Duration held_for = std::chrono::milliseconds(500);
   using Reply = Opened;
-  Open(Socket::Address from, std::uint64_t term) : address(std::move(from)), after(term) {}
 
   Socket::Address address;
   std::uint64_t after;

@@ -69,7 +69,6 @@ class Dns : public ModelNode<Dns> {
   static const ParameterTable<Parameters>& parameters();
   static void settle(Parameters& parameters, const ServiceView& service, Settlement& out);
   static const Figures& figures();
-  static Contact contact(const Parameters&) { return Contact::nearest; }
   /// Clients go wherever it tells them.
   static bool passes_on(const Parameters&, std::size_t, OperationKind) { return true; }
   static const ResolverSettings& resolver(const Parameters& parameters) {

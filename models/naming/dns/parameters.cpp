@@ -21,9 +21,11 @@ const ParameterTable<Parameters>& Dns::parameters() {
               {"nearest", Rule::nearest,
                "those of the site nearest to the sender of the query, which may be a shared "
                "resolver (GeoDNS)"},
-              {"failover", Rule::failover, "those of the first site that has a healthy server"}}),
+              {"failover", Rule::failover, "those of the first site that has a healthy server"}})
+          .as(ParameterInfo::Role::site_policy),
       text("weights", &Parameters::weights,
-           "one weight per site, in upstream order, as in \"9,1\"; equal weights if empty"),
+           "one weight per site, in upstream order, as in \"9,1\"; equal weights if empty")
+          .as(ParameterInfo::Role::site_weights),
       duration("ttl", &Parameters::ttl,
                "time to live: how long resolvers and clients may cache an answer"),
       duration("negative_ttl", &Parameters::negative_ttl,

@@ -87,7 +87,6 @@ struct WhoIsThere {
 };
 struct Registered {
   static constexpr std::string_view name = "registered";
-  Registered() = default;
   Bytes bytes() const { return 16 * silences.size(); }
   bool accepted() const { return known; }
 
@@ -105,7 +104,6 @@ class ServiceDiscovery : public ModelNode<ServiceDiscovery> {
   static const ParameterTable<Parameters>& parameters();
   static void settle(Parameters& parameters, const ServiceView& service, Settlement& out);
   static const Figures& figures();
-  static Contact contact(const Parameters&) { return Contact::nearest; }
   static const ResolverSettings& resolver(const Parameters& parameters) {
     return parameters.client;
   }

@@ -95,7 +95,6 @@ class Sharded : public ModelNode<Sharded>, public ShardRouter, public Discoverab
   static const ParameterTable<Parameters>& parameters();
   static void settle(Parameters& parameters, const ServiceView& service, Settlement& out);
   static Figures figures(const Parameters& parameters);
-  static Contact contact(const Parameters&) { return Contact::nearest; }
   static std::unique_ptr<KeyMap> key_map(const Parameters& parameters);
   static bool serves(const Parameters& parameters, OperationKind kind) {
     return is_of_registers(kind) || kind == OperationKind::query ||

@@ -140,7 +140,6 @@ class Causal : public ModelNode<Causal> {
   static const ParameterTable<Parameters>& parameters();
   static void settle(Parameters& parameters, const ServiceView& service, Settlement& out);
   static Claims claims(const Parameters& parameters, const ServiceView& service);
-  static Contact contact(const Parameters&) { return Contact::nearest; }
   static TokenScope token_scope(const Parameters&) { return TokenScope::session; }
   static std::vector<EndpointId> replica_nodes(const Parameters& parameters,
                                                const ServiceView& service, Key key);

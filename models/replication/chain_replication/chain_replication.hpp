@@ -98,11 +98,6 @@ class ChainReplication : public view_service::Replica<ChainReplication> {
   static const ParameterTable<Parameters>& parameters();
   static void settle(Parameters& parameters, const ServiceView& service, Settlement& out);
   static Claims claims(const Parameters& parameters, const ServiceView& service);
-  static Contact contact(const Parameters&) { return Contact::nearest; }
-  static std::vector<EndpointId> replica_nodes(const Parameters& parameters,
-                                               const ServiceView& service, Key) {
-    return view_service::replicas_of(parameters, service);
-  }
 
   /// `parameters` must be settled.
   ChainReplication(Context& context, const Parameters& parameters, Durable& durable);

@@ -88,12 +88,11 @@ struct Conflict {
 
 struct TriedPreAccept {
   static constexpr std::string_view name = "tried pre-accept";
-  TriedPreAccept(bool joined, bool has_refuted) : ok(joined), refuted(has_refuted) {}
   Bytes bytes() const { return 16 + 16 * conflicts.size(); }
   bool ok;
   /// Something that interferes is committed, and neither depends on the other.
   bool refuted;
-  std::vector<Conflict> conflicts;
+  std::vector<Conflict> conflicts{};
   bool accepted() const { return ok; }
 };
 

@@ -128,7 +128,6 @@ class Gossip : public ModelNode<Gossip> {
   static const ParameterTable<Parameters>& parameters();
   static void settle(Parameters& parameters, const ServiceView& service, Settlement& out);
   static Claims claims(const Parameters& parameters, const ServiceView& service);
-  static Contact contact(const Parameters&) { return Contact::nearest; }
   static std::vector<EndpointId> replica_nodes(const Parameters& parameters,
                                                const ServiceView& service, Key key);
 

@@ -56,8 +56,6 @@ struct Digest {
   static constexpr std::string_view name = "digest";
   using Reply = Difference;
   static constexpr Bytes line = sizeof(Key) + 12;  ///< a key and its version
-  Digest(Exchange kind, std::shared_ptr<const Records> table, std::uint64_t sum)
-      : exchange(kind), lines(std::move(table)), checksum(sum) {}
   Bytes bytes() const { return 16 + line * lines->size(); }
 
   Exchange exchange;
@@ -69,8 +67,6 @@ struct Digest {
 struct WholeTable {
   static constexpr std::string_view name = "whole table";
   using Reply = Difference;
-  WholeTable(Exchange kind, std::shared_ptr<const Records> table)
-      : exchange(kind), records(std::move(table)) {}
   Bytes bytes() const { return pushes(exchange) ? bytes_of(*records) : 16; }
 
   Exchange exchange;

@@ -97,7 +97,6 @@ struct VoteRequest {
 /// The entries that a peer's log has beyond the part that it shares with the asker's.
 struct Tail {
   static constexpr std::string_view name = "log tail";
-  Tail() = default;  // declared, as for Request
   Bytes bytes() const {
     Bytes size = sizeof(Position) + sizeof(Index);
     for (const Entry& entry : entries) size += entry.bytes();
@@ -113,8 +112,6 @@ struct FetchTail {
   using Reply = Tail;
   static constexpr bool sees_resets = true;
   static Tail reset(bool /*received*/) { return {}; }
-  FetchTail(Position own_end, std::vector<Position> own_epochs)
-      : end(own_end), epochs(std::move(own_epochs)) {}
   Position end;
   std::vector<Position> epochs;
 };
@@ -140,8 +137,6 @@ struct Installed {
 struct Snapshot {
   static constexpr std::string_view name = "snapshot";
   using Reply = Installed;
-  Snapshot(const Reign& leader, std::shared_ptr<const Image> what)
-      : reign(leader), image(std::move(what)) {}
   Bytes bytes() const { return sizeof(Reign) + image->size; }
   Reign reign;
   std::shared_ptr<const Image> image;
@@ -170,8 +165,6 @@ struct HandedOver {
 struct HandOver {
   static constexpr std::string_view name = "hand over";
   using Reply = HandedOver;
-  HandOver(Index fork, std::shared_ptr<const std::vector<Orphan>> values)
-      : common(fork), orphans(std::move(values)) {}
   Bytes bytes() const {
     Bytes size = 16;
     for (const Orphan& orphan : *orphans) size += 48 + orphan.stored.size;

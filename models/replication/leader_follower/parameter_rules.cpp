@@ -329,6 +329,8 @@ void LeaderFollower::settle(Parameters& parameters, const ServiceView& service, 
         parameters.replication == Replication::synchronous ? "all" : "majority";
   settle_log_flush(parameters, out);
   settle_save_points(parameters, out);
+  out.has_snapshots = !parameters.save.value_or("").empty();
+  out.has_manual_failover = parameters.failover == Failover::none;
   refuse_what_failover_lacks(parameters, !service.upstreams.empty(), out);
   if (parameters.failover == Failover::external) {
     settle_lock(parameters, !service.upstreams.empty(), out);

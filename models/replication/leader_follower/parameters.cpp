@@ -247,7 +247,8 @@ const ParameterTable<Parameters>& LeaderFollower::parameters() {
                "a node answers nothing while it waits for its disk, so it can be replaced (Redis)"},
               {"background", LogSync::background,
                "only a node's acknowledgement waits, and a follower's can stand in for the "
-               "leader's; needs failover: election (ZooKeeper)"}}),
+               "leader's; needs failover: election (ZooKeeper)"}})
+          .as(ParameterInfo::Role::log_sync),
       duration("log_flush_interval", &Parameters::log_flush_interval,
                "asynchronous commit, with acks 0 and durability fsync: the leader acknowledges "
                "from memory and syncs its log this often, so any crash loses the latest writes; "

@@ -65,8 +65,6 @@ struct Received {
 
 struct HeldRecord {
   static constexpr std::string_view name = "held record";
-  HeldRecord() = default;
-  explicit HeldRecord(Record held) : record(std::move(held)) {}
   Bytes bytes() const { return record.bytes(); }
   Record record;
 };
@@ -74,7 +72,6 @@ struct HeldRecord {
 struct ExchangeRecord {
   static constexpr std::string_view name = "exchange record";
   using Reply = HeldRecord;
-  ExchangeRecord(Key of, Record own) : key(of), record(std::move(own)) {}
   Bytes bytes() const { return sizeof key + record.bytes(); }
   Key key;
   Record record;

@@ -137,7 +137,6 @@ class MultiLeader : public ModelNode<MultiLeader>, public ConditionalWrites {
   static const ParameterTable<Parameters>& parameters();
   static void settle(Parameters& parameters, const ServiceView& service, Settlement& out);
   static Claims claims(const Parameters& parameters, const ServiceView& service);
-  static Contact contact(const Parameters&) { return Contact::nearest; }
   static TokenScope token_scope(const Parameters& parameters) {
     return parameters.conflicts == Conflicts::siblings ? TokenScope::key : TokenScope::session;
   }

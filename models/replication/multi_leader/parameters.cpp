@@ -67,6 +67,10 @@ void MultiLeader::settle(Parameters& parameters, const ServiceView& service, Set
   out.stale_because = "leaders replicate to each other asynchronously";
   out.lost_because = out.stale_because;
   out.keeps_siblings = parameters.conflicts == Conflicts::siblings;
+  // A condition needs a single leader in each region.
+  out.condition_test = Conduct::ConditionTest::in_region;
+  out.ignores_conditions =
+      parameters.regional != true || parameters.conflicts != Conflicts::last_writer_wins;
   const std::size_t nodes = service.nodes.size();
   const bool merges = parameters.conflicts == Conflicts::merge;
   if (parameters.type && !merges) {

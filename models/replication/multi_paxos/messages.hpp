@@ -14,7 +14,6 @@ namespace faultline::multi_paxos {
 /// for. Or it refuses, and says what it has promised.
 struct Promise {
   static constexpr std::string_view name = "promise";
-  Promise(bool given, Ballot bound_by) : granted(given), promised(bound_by) {}
   bool accepted() const { return granted; }
   std::string traced_fields() const {
     return debug_text(granted ? "yes," : "no,", "round", promised.round);
@@ -23,7 +22,7 @@ struct Promise {
 
   bool granted;
   Ballot promised;
-  Extract ledger;
+  Extract ledger{};
 };
 
 /// 1a. For all slots behind `after`, at once.
@@ -94,7 +93,6 @@ struct Learn {
 struct Learned {
   static constexpr std::string_view name = "learned";
   using Reply = void;
-  explicit Learned(Extract what) : ledger(std::move(what)) {}
   Bytes bytes() const { return 32 + ledger.bytes(); }
   Extract ledger;
 };

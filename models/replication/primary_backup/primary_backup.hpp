@@ -82,11 +82,6 @@ class PrimaryBackup : public view_service::Replica<PrimaryBackup> {
   static const ParameterTable<Parameters>& parameters();
   static void settle(Parameters& parameters, const ServiceView& service, Settlement& out);
   static Claims claims(const Parameters&, const ServiceView&) { return {.is_proven = true}; }
-  static Contact contact(const Parameters&) { return Contact::nearest; }
-  static std::vector<EndpointId> replica_nodes(const Parameters& parameters,
-                                               const ServiceView& service, Key) {
-    return view_service::replicas_of(parameters, service);
-  }
 
   /// `parameters` must be settled.
   PrimaryBackup(Context& context, const Parameters& parameters, Durable& durable);

@@ -179,7 +179,6 @@ struct FetchedMany {
 struct FetchMany {
   static constexpr std::string_view name = "fetch many";
   using Reply = FetchedMany;
-  FetchMany(FetchRows what, bool whole) : wanted(std::move(what)), with_values(whole) {}
   Bytes bytes() const { return wanted.bytes(); }
 
   FetchRows wanted;

@@ -120,6 +120,7 @@ const ParameterTable<Parameters>& Quorum::parameters() {
       number("move_rate", &Parameters::move_rate, Unit::bandwidth,
              "bandwidth at which a node streams ranges when another joins or it leaves (Cassandra: "
              "stream_throughput_outbound); unlimited by default")
+          .as(ParameterInfo::Role::move_rate)
           .at_least(1),
       number("data_size", &Parameters::data_size, Unit::size,
              "amount of data without its replicas, which counts when a node joins or leaves; at "
@@ -258,8 +259,10 @@ void derive_rest(Parameters& parameters, Settlement& out) {
     out.problems.push_back({"gc_grace",
                             "tombstones are not modelled with siblings (use cassandra, or set "
                             "versions=last_writer_wins)"});
-  if (*parameters.sloppy || parameters.versions != Versions::last_writer_wins)
+  if (*parameters.sloppy || parameters.versions != Versions::last_writer_wins) {
     parameters.paxos_variant.reset();
+    out.ignores_conditions = true;
+  }
   if (!parameters.handoff_after) parameters.handoff_after = parameters.timeout * 3 / 5;
 }
 
@@ -333,6 +336,25 @@ void explain_anomalies(const Parameters& parameters, bool has_fallbacks, Settlem
   }
 }
 
+/// Says what the safety of writes rests on besides overlapping quorums.
+void declare_safety(const Parameters& parameters, Settlement& out) {
+  const bool has_two_rounds = parameters.write_versions == WriteVersions::quorum;
+  out.clients_stamp_writes = parameters.write_versions == WriteVersions::client;
+  if (!has_two_rounds && parameters.versions == Versions::last_writer_wins) {
+    out.skew_loses_because =
+        out.clients_stamp_writes ? "write_versions = client" : "write_versions = clock";
+  }
+  const std::string& level = parameters.write_quorum->keyword;
+  out.has_write_level_one = level == "ONE" || level == "LOCAL_ONE" || level == "ANY";
+  if (*parameters.replicas == 1) return;
+  if (parameters.read_repair == ReadRepair::blocking)
+    out.guarantee_assumes.emplace_back("write_back", "reads write back (read_repair = blocking)");
+  if (has_two_rounds) {
+    out.guarantee_assumes.emplace_back("two_rounds",
+                                       "writes take two rounds (write_versions = quorum)");
+  }
+}
+
 std::string quorum_in_words(const NodeCount& quorum) {
   for (const auto& [level, words] : {std::pair{"QUORUM", "a majority"},
                                      {"ALL", "all replicas"},
@@ -381,6 +403,8 @@ void note_contradictions(const Parameters& parameters, std::int64_t nodes, Settl
 
 void Quorum::settle(Parameters& parameters, const ServiceView& service, Settlement& out) {
   const auto nodes = static_cast<std::int64_t>(service.nodes.size());
+  out.condition_test = Conduct::ConditionTest::by_paxos;
+  out.ignores_conditions = !parameters.paxos_variant;
   settle_replicas(parameters, service, out);
   const std::int64_t n = *parameters.replicas;
   const auto at_most_n = [&](const char* name, std::optional<NodeCount>& quorum) {
@@ -433,6 +457,7 @@ void Quorum::settle(Parameters& parameters, const ServiceView& service, Settleme
   }
   const bool has_fallbacks = uses_fallbacks(parameters, service);
   explain_anomalies(parameters, has_fallbacks, out);
+  declare_safety(parameters, out);
   out.reads_wait_for = quorum_in_words(*parameters.read_quorum) + " (read_quorum)";
   out.writes_wait_for =
       quorum_in_words(*parameters.write_quorum) + " (write_quorum)" +

@@ -248,7 +248,6 @@ class Quorum : public ModelNode<Quorum>,
   static const ParameterTable<Parameters>& parameters();
   static void settle(Parameters& parameters, const ServiceView& service, Settlement& out);
   static Claims claims(const Parameters& parameters, const ServiceView& service);
-  static Contact contact(const Parameters&) { return Contact::nearest; }
   /// Siblings are written one by one, each by who has seen the others.
   static bool takes_bundles(const Parameters& parameters) {
     return parameters.versions == Versions::last_writer_wins;

@@ -49,7 +49,6 @@ struct Appended {
 struct AppendEntries {
   static constexpr std::string_view name = "append entries";
   using Reply = Appended;
-  explicit AppendEntries(Term of) : term(of) {}
   Bytes bytes() const {
     Bytes size = 48;
     if (entries) {
@@ -64,8 +63,8 @@ struct AppendEntries {
   }
 
   Term term;
-  Position previous;                  ///< the entry before those that follow
-  Shared<PoolVector<Entry>> entries;  ///< null: none
+  Position previous{};                  ///< the entry before those that follow
+  Shared<PoolVector<Entry>> entries{};  ///< null: none
   Index leader_commit = 0;
   Index leader_last = 0;    ///< the end of the leader's log
   Time sent{};              ///< on its clock
@@ -82,8 +81,6 @@ struct Installed {
 struct InstallSnapshot {
   static constexpr std::string_view name = "install snapshot";
   using Reply = Installed;
-  InstallSnapshot(Term of, std::shared_ptr<const Snapshot> what, Bytes beside)
-      : term(of), snapshot(std::move(what)), unwritten(beside) {}
   Bytes bytes() const { return follows_chunks ? 64 : snapshot->bytes() + unwritten; }
   Term term;
   std::shared_ptr<const Snapshot> snapshot;

@@ -108,7 +108,8 @@ const ParameterTable<Parameters>& Raft::parameters() {
                "also the messages that it sends and the commits that it applies, so that a long "
                "sync causes an election (etcd)"},
               {"liveness", LogSync::liveness,
-               "as parallel, but it falls silent once a sync outlasts a heartbeat (CockroachDB)"}}),
+               "as parallel, but it falls silent once a sync outlasts a heartbeat (CockroachDB)"}})
+          .as(ParameterInfo::Role::log_sync),
       period_or_zero(
           "backend_batch_interval", &Parameters::backend_batch_interval,
           "how often a node commits what it has applied to a second file, with two syncs in "
@@ -230,7 +231,11 @@ void Raft::settle(Parameters& parameters, const ServiceView& service, Settlement
   out.writes_wait_for = "a majority";
   out.reads_wait_for =
       parameters.reads == Reads::lease ? "the leader (reads)" : "a majority (reads)";
-  if (parameters.reads == Reads::timestamp) out.reads_wait_for = "one replica to catch up (reads)";
+  if (parameters.reads == Reads::timestamp) {
+    out.reads_wait_for = "one replica to catch up (reads)";
+    out.guarantee_assumes.emplace_back("clock_skew",
+                                       "clocks stay within clock_uncertainty (reads = timestamp)");
+  }
   if (parameters.reads == Reads::serializable) {
     out.reads_wait_for = "one replica (reads)";
     out.stale_because = "members answer reads without asking the leader (reads)";

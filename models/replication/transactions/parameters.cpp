@@ -13,7 +13,8 @@ const ParameterTable<TransactionParameters>& transaction_parameters() {
                "each read returns the newest committed row"},
               {"repeatable_read", Isolation::repeatable_read, "reads come from one snapshot"},
               {"serializable", Isolation::serializable,
-               "transactions act as if they ran one at a time"}}),
+               "transactions act as if they ran one at a time"}})
+          .as(ParameterInfo::Role::isolation),
       choice(
           "locking", &P::locking,
           "how transactions protect the rows that they read; none by default",

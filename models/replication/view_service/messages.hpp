@@ -70,8 +70,6 @@ struct Installed {
 struct StateTransfer {
   static constexpr std::string_view name = "state transfer";
   using Reply = Installed;
-  StateTransfer(ViewNumber of, std::shared_ptr<const Image> what)
-      : view(of), image(std::move(what)) {}
   Bytes bytes() const { return 16 + image->size; }
   ViewNumber view;
   std::shared_ptr<const Image> image;

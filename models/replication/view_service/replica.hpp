@@ -44,6 +44,10 @@ class Replica : public ModelNode<Self> {
   static bool serves(const Terms&, OperationKind kind) {
     return is_of_registers(kind) || kind == OperationKind::query;
   }
+  static std::vector<EndpointId> replica_nodes(const Terms& terms, const ServiceView& service,
+                                               Key) {
+    return replicas_of(terms, service);
+  }
 
   Replica(Context& context, const Terms& terms, const Style& style, Durable& durable);
 

@@ -74,7 +74,6 @@ class ApiGateway : public ModelNode<ApiGateway>, public Stateless {
   static const ParameterTable<Parameters>& parameters();
   static void settle(Parameters& parameters, const ServiceView& service, Settlement& out);
   static Figures figures(const Parameters& parameters);
-  static Contact contact(const Parameters&) { return Contact::nearest; }
   static bool passes_on(const Parameters& parameters, std::size_t upstream, OperationKind kind) {
     return parameters.ways.may_get(upstream, kind);
   }

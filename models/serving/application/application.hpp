@@ -159,7 +159,6 @@ class Application final : public ModelNode<Application>, public Stateless {
   static void settle(Parameters& parameters, const ServiceView& service, Settlement& out);
   static Figures figures(const Parameters& parameters);
   static bool is_stationary(const Parameters& parameters);
-  static Contact contact(const Parameters&) { return Contact::nearest; }
   static std::optional<std::int64_t> window(const Parameters& parameters) {
     return parameters.server.window;
   }

@@ -384,10 +384,10 @@ class StepResolver {
           R"("{}" may evict a stock (use a store, such as the preset redis))", target.name));
     }
     const ServiceSettings& store = who_answers(services_, target, OperationKind::put);
-    step.is_tested_in_region = store.model->parameters().find("regional") != nullptr;
+    step.is_tested_in_region = store.condition_test == Conduct::ConditionTest::in_region;
     if (step.kind != OperationKind::put || step.is_conditional()) return;
     // A plain write is no lightweight transaction, so it does not learn what it replaces.
-    const bool uses_paxos = store.model->parameters().find("paxos_variant") != nullptr;
+    const bool uses_paxos = store.condition_test == Conduct::ConditionTest::by_paxos;
     if (step.remove && is_atomic && !step.caches && !uses_paxos && !step.is_tested_in_region) {
       step.body = Body::of(WriteCondition{[](Value, Value) { return true; }});
     }

@@ -85,7 +85,6 @@ class Autoscaler : public ModelNode<Autoscaler> {
   static void settle(Parameters& parameters, const ServiceView& service, Settlement& out);
   static const Figures& figures();
   static std::unique_ptr<Monitor> monitor(const Parameters& parameters, const Service& service);
-  static Contact contact(const Parameters&) { return Contact::nearest; }
 
   Autoscaler(Context& context, const Parameters& parameters);
 

@@ -17,7 +17,8 @@ const ParameterTable<Parameters>& Autoscaler::parameters() {
           "scales", &Parameters::scales, "what is scaled in the upstream service",
           {{"nodes", Scales::nodes, "horizontal scaling: the number of nodes, up to one per host"},
            {"cores", Scales::cores,
-            "vertical scaling: the cores of each node, up to those of its host"}}),
+            "vertical scaling: the cores of each node, up to those of its host"}})
+          .as(ParameterInfo::Role::scaled_resource),
       number("target_utilization", &Parameters::target_utilisation, Unit::fraction,
              "target utilisation of `resource`; 80 % if no target is set (HPA: averageUtilization)")
           .between(0.01, 1)

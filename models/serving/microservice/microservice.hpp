@@ -105,7 +105,6 @@ class Microservice : public ModelNode<Microservice>, public Stateless {
   static const ParameterTable<Parameters>& parameters();
   static void settle(Parameters& parameters, const ServiceView& service, Settlement& out);
   static Figures figures(const Parameters& parameters);
-  static Contact contact(const Parameters&) { return Contact::nearest; }
   static std::optional<std::int64_t> window(const Parameters& parameters) {
     return parameters.window;
   }

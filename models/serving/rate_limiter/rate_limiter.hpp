@@ -75,7 +75,6 @@ struct Told {
   static constexpr std::string_view name = "let in";
   using Reply = void;
   using Counts = std::vector<std::pair<Subject, std::int64_t>>;
-  explicit Told(Counts let_in) : counts(std::move(let_in)) {}
   Bytes bytes() const { return 16 * counts.size(); }
   Counts counts;
 };
@@ -90,7 +89,6 @@ class RateLimiter : public ModelNode<RateLimiter> {
   static const ParameterTable<Parameters>& parameters();
   static void settle(Parameters& parameters, const ServiceView& service, Settlement& out);
   static Figures figures(const Parameters& parameters);
-  static Contact contact(const Parameters&) { return Contact::nearest; }
 
   RateLimiter(Context& context, const Parameters& parameters);
 

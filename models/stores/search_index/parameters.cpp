@@ -29,7 +29,8 @@ const ParameterTable<Parameters>& SearchIndex::parameters() {
           .also("segments_per_tier"),
       choice("durability", &Parameters::durability, "what an acknowledged write survives",
              {{"write", Durability::write, "a process crash: the translog is in the page cache"},
-              {"fsync", Durability::fsync, "a power loss: the translog is synced, in groups"}}),
+              {"fsync", Durability::fsync, "a power loss: the translog is synced, in groups"}})
+          .as(ParameterInfo::Role::durability),
       distribution("work", &Parameters::work, Unit::duration,
                    "CPU time at a shard copy for any get, put or search"),
       distribution("index_work", &Parameters::index_work, Unit::duration,

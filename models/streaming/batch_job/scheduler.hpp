@@ -27,12 +27,11 @@ struct InputSplit {
 struct Assignment {
   static constexpr std::string_view name = "task assignment";
   using Reply = void;
-  Assignment(AttemptId number, bool in_run) : version(number), running(in_run) {}
   Bytes bytes() const { return 16 + 32 * attempts.size(); }
 
   AttemptId version;
   bool running;
-  std::map<AttemptId, InputSplit> attempts;
+  std::map<AttemptId, InputSplit> attempts{};
 };
 
 /// The output stays in shared storage; this only names it.
@@ -40,8 +39,6 @@ struct TaskFinished {
   static constexpr std::string_view name = "task finished";
   static Bytes bytes() { return 24; }
   using Reply = void;
-  TaskFinished(AttemptId id, std::shared_ptr<const Deliveries> input)
-      : attempt(id), records(std::move(input)) {}
 
   AttemptId attempt;
   std::shared_ptr<const Deliveries> records;

@@ -93,7 +93,6 @@ class JobNode : public ModelNode<JobNode> {
  public:
   static constexpr bool consumes = true;
   using Needs = Interfaces<messaging::Broker>;
-  static Contact contact(const JobSettings&) { return Contact::nearest; }
   static bool serves(const JobSettings&, OperationKind) { return false; }
   static bool passes_on(const JobSettings&, std::size_t, OperationKind) { return false; }
 

@@ -31,11 +31,10 @@ struct JobStatus {
   static constexpr std::string_view name = "job status";
   static Bytes bytes() { return 48; }
   using Reply = void;
-  explicit JobStatus(Attempt of) : attempt(of) {}
 
   Attempt attempt;
-  std::shared_ptr<const Plan> plan;  ///< null: nothing is to run
-  std::uint64_t triggered = 0;       ///< checkpoints count from 1 in each attempt
+  std::shared_ptr<const Plan> plan{};  ///< null: nothing is to run
+  std::uint64_t triggered = 0;         ///< checkpoints count from 1 in each attempt
   std::uint64_t completed = 0;
   bool stops = false;  ///< sources read nothing after the triggered checkpoint
 };
@@ -44,8 +43,6 @@ struct CheckpointAck {
   static constexpr std::string_view name = "checkpoint ack";
   static Bytes bytes() { return 32; }
   using Reply = void;
-  CheckpointAck(Attempt of, std::uint64_t number, std::shared_ptr<const Snapshot> state)
-      : attempt(of), checkpoint(number), snapshot(std::move(state)) {}
 
   Attempt attempt;
   std::uint64_t checkpoint;

@@ -50,6 +50,7 @@
 
 #include "models/transactions/atomic_commit/events.hpp"
 #include "models/transactions/atomic_commit/messages.hpp"
+#include "models/transactions/partitioned_store.hpp"
 #include "sim/components/replication/entrusted.hpp"
 #include "sim/components/replication/waiting.hpp"
 #include "sim/components/replication/write_back.hpp"
@@ -97,10 +98,6 @@ struct Record {
 };
 /// What a shard has voted yes to.
 struct Promise {
-  Promise() = default;
-  Promise(const Transaction& to, Shared<Statements> all, Bytes each)
-      : transaction(to), statements(std::move(all)), size(each) {}
-
   Transaction transaction;
   Shared<Statements> statements;
   Bytes size = 0;  ///< of each value
@@ -134,7 +131,7 @@ struct Durable : DurableState {
   DurableMap<std::uint64_t, Registered> registered{*this};
 };
 
-class AtomicCommit : public ModelNode<AtomicCommit> {
+class AtomicCommit : public ModelNode<AtomicCommit>, public PartitionedStore<Parameters> {
  public:
   using Parameters = atomic_commit::Parameters;
   using Durable = atomic_commit::Durable;
@@ -145,15 +142,6 @@ class AtomicCommit : public ModelNode<AtomicCommit> {
   static const ParameterTable<Parameters>& parameters();
   static void settle(Parameters& parameters, const ServiceView& service, Settlement& out);
   static Claims claims(const Parameters&, const ServiceView&) { return {}; }
-  static Contact contact(const Parameters&) { return Contact::nearest; }
-  static DataKind data_kind(const Parameters&) { return DataKind::transactional; }
-  static bool serves(const Parameters&, OperationKind kind) {
-    return kind == OperationKind::get || kind == OperationKind::transaction;
-  }
-  static std::vector<EndpointId> replica_nodes(const Parameters& parameters,
-                                               const ServiceView& service, Key key) {
-    return {PartitionMap(service.nodes, parameters.partitioning).owner_of(key)};
-  }
   static const Figures& figures();
 
   AtomicCommit(Context& context, const Parameters& parameters, Durable& durable);

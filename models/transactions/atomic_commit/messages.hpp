@@ -18,8 +18,6 @@ struct Executed;
 struct Execute {
   static constexpr std::string_view name = "execute";
   using Reply = Executed;
-  Execute(const Transaction& of, Shared<Statements> all, Bytes payload)
-      : transaction(of), statements(std::move(all)), size(payload) {}
   Bytes bytes() const { return 32 + 8 * statements->reads().size() + size; }
   /// After a restart, a duplicate would hide that the locks were lost in between.
   static bool once() { return true; }
@@ -30,7 +28,6 @@ struct Execute {
 };
 struct Executed {
   static constexpr std::string_view name = "executed";
-  Executed() = default;
   bool accepted() const { return done; }
   Bytes bytes() const { return 32 + size; }
 

@@ -47,11 +47,12 @@ const ParameterTable<Parameters>& AtomicCommit::parameters() {
                "probes find cycles of waiting transactions, and the youngest in a cycle aborts"},
               {"timeout", DeadlockRule::timeout,
                "a transaction aborts after it has waited for `timeout`"}}),
-      choice("isolation", &Parameters::isolation, "isolation level",
-             {{"serializable", Isolation::serializable,
-               "read locks are held until the transaction ends"},
-              {"read_committed", Isolation::read_committed,
-               "read locks are released after the read"}}),
+      choice(
+          "isolation", &Parameters::isolation, "isolation level",
+          {{"serializable", Isolation::serializable,
+            "read locks are held until the transaction ends"},
+           {"read_committed", Isolation::read_committed, "read locks are released after the read"}})
+          .as(ParameterInfo::Role::isolation),
       shards_parameter(&Parameters::shards),
       included(&Parameters::partitioning, partitioning_parameters()),
       integer("acceptors", &Parameters::acceptors,

@@ -41,6 +41,7 @@
 #include <utility>
 #include <vector>
 
+#include "models/transactions/partitioned_store.hpp"
 #include "sim/components/replication/entrusted.hpp"
 #include "sim/components/replication/waiting.hpp"
 #include "sim/components/transactions/lock_manager.hpp"
@@ -72,9 +73,6 @@ struct Parameters {
 
 /// A transaction in the log.
 struct Entry {
-  Entry() = default;
-  Entry(std::uint64_t name, Shared<Statements> all, Bytes each)
-      : number(name), statements(std::move(all)), size(each) {}
   EndpointId coordinator() const { return NodeNumbers::node_of(number); }
 
   std::uint64_t number = 0;
@@ -89,7 +87,6 @@ struct Entry {
 struct Submit {
   static constexpr std::string_view name = "submit";
   using Reply = void;
-  explicit Submit(Entry what) : entry(std::move(what)) {}
   Bytes bytes() const {
     return 32 + 8 * entry.statements->reads().size() +
            entry.size * entry.statements->writes().size();
@@ -102,8 +99,6 @@ struct Progress;
 struct Batch {
   static constexpr std::string_view name = "batch";
   using Reply = Progress;
-  Batch(std::uint64_t from, bool begins_log, Shared<std::vector<Entry>> all, Bytes weight)
-      : first(from), oldest(begins_log), entries(std::move(all)), size(weight) {}
   Bytes bytes() const { return size; }
   std::uint64_t first;
   bool oldest;  ///< nobody has what was before: all shards had done it, or the log is a new one
@@ -120,7 +115,6 @@ struct Progress {
 struct Result {
   static constexpr std::string_view name = "result";
   using Reply = void;
-  Result() = default;
   Bytes bytes() const { return 32 + size; }
   std::uint64_t number = 0;
   Words<Statements::most_keys> values;
@@ -150,7 +144,7 @@ struct Durable : DurableState {
 
 inline constexpr ResourceKind sequencer_log{"log", "sequencer log", resources::quota, "log_limit"};
 
-class Calvin : public ModelNode<Calvin> {
+class Calvin : public ModelNode<Calvin>, public PartitionedStore<Parameters> {
  public:
   using Parameters = calvin::Parameters;
   using Durable = calvin::Durable;
@@ -163,15 +157,6 @@ class Calvin : public ModelNode<Calvin> {
     settle_partitioning(parameters.partitioning, service, service.nodes.size(), out);
   }
   static Claims claims(const Parameters&, const ServiceView&) { return {}; }
-  static Contact contact(const Parameters&) { return Contact::nearest; }
-  static DataKind data_kind(const Parameters&) { return DataKind::transactional; }
-  static bool serves(const Parameters&, OperationKind kind) {
-    return kind == OperationKind::get || kind == OperationKind::transaction;
-  }
-  static std::vector<EndpointId> replica_nodes(const Parameters& parameters,
-                                               const ServiceView& service, Key key) {
-    return {PartitionMap(service.nodes, parameters.partitioning).owner_of(key)};
-  }
 
   Calvin(Context& context, const Parameters& parameters, Durable& durable);
 

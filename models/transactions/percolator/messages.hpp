@@ -26,7 +26,6 @@ struct GetTimestamp {
 /// What did your part of these keys hold at `start`?
 struct Snapshot {
   static constexpr std::string_view name = "snapshot";
-  Snapshot() = default;
   bool accepted() const { return done; }
   Bytes bytes() const { return 32 + size; }
 
@@ -37,7 +36,6 @@ struct Snapshot {
 struct Read {
   static constexpr std::string_view name = "read";
   using Reply = Snapshot;
-  Read(Timestamp from, Shared<Statements> all) : start(from), statements(std::move(all)) {}
   Bytes bytes() const { return 32 + 8 * statements->reads().size(); }
 
   Timestamp start;
@@ -54,8 +52,6 @@ struct Locked {
 struct Prewrite {
   static constexpr std::string_view name = "prewrite";
   using Reply = Locked;
-  Prewrite(Timestamp from, Shared<Statements> all, Bytes payload)
-      : start(from), statements(std::move(all)), size(payload) {}
   Bytes bytes() const { return 40 + 8 * statements->reads().size() + size; }
 
   Timestamp start;
@@ -71,8 +67,6 @@ struct Committed {
 struct CommitPrimary {
   static constexpr std::string_view name = "commit primary";
   using Reply = Committed;
-  CommitPrimary(Timestamp from, Timestamp at, Shared<Statements> all)
-      : start(from), commit(at), statements(std::move(all)) {}
   Bytes bytes() const { return 40 + 8 * statements->reads().size(); }
 
   Timestamp start;
@@ -93,7 +87,6 @@ struct CommitSecondary : CommitPrimary {
 struct RollBack {
   static constexpr std::string_view name = "roll back";
   using Reply = void;
-  RollBack(Timestamp from, Shared<Statements> all) : start(from), statements(std::move(all)) {}
   Bytes bytes() const { return 32 + 8 * statements->reads().size(); }
 
   Timestamp start;

@@ -21,7 +21,8 @@ const ParameterTable<Parameters>& Percolator::parameters() {
              {{"snapshot", Isolation::snapshot,
                "snapshot isolation: only written keys are locked, so write skew is possible"},
               {"serializable", Isolation::serializable,
-               "keys that were read are locked too, except in read-only transactions"}}),
+               "keys that were read are locked too, except in read-only transactions"}})
+          .as(ParameterInfo::Role::isolation),
       choice("timestamps", &Parameters::timestamps, "source of timestamps",
              {{"oracle", Timestamps::oracle, "a timestamp oracle on the first node (TiDB: PD)"},
               {"bounded_clocks", Timestamps::bounded_clocks,

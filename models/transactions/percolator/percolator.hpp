@@ -45,6 +45,7 @@
 #include <string_view>
 #include <vector>
 
+#include "models/transactions/partitioned_store.hpp"
 #include "models/transactions/percolator/clock_timestamps.hpp"
 #include "models/transactions/percolator/events.hpp"
 #include "models/transactions/percolator/messages.hpp"
@@ -89,9 +90,6 @@ struct Parameters {
 
 /// A transaction was committed, and other shards may still have its locks.
 struct Decision {
-  Decision() = default;
-  Decision(Timestamp at, Shared<Statements> all) : commit(at), statements(std::move(all)) {}
-
   Timestamp commit = no_timestamp;
   Shared<Statements> statements;
 };
@@ -102,7 +100,7 @@ struct Durable : DurableState {
   DurableCell<Timestamp> reserved{*this};            ///< the oracle's
 };
 
-class Percolator : public ModelNode<Percolator> {
+class Percolator : public ModelNode<Percolator>, public PartitionedStore<Parameters> {
  public:
   using Parameters = percolator::Parameters;
   using Durable = percolator::Durable;
@@ -113,15 +111,6 @@ class Percolator : public ModelNode<Percolator> {
   static const ParameterTable<Parameters>& parameters();
   static void settle(Parameters& parameters, const ServiceView& service, Settlement& out);
   static Claims claims(const Parameters&, const ServiceView&) { return {}; }
-  static Contact contact(const Parameters&) { return Contact::nearest; }
-  static DataKind data_kind(const Parameters&) { return DataKind::transactional; }
-  static bool serves(const Parameters&, OperationKind kind) {
-    return kind == OperationKind::get || kind == OperationKind::transaction;
-  }
-  static std::vector<EndpointId> replica_nodes(const Parameters& parameters,
-                                               const ServiceView& service, Key key) {
-    return {PartitionMap(service.nodes, parameters.partitioning).owner_of(key)};
-  }
   static const Figures& figures();
 
   Percolator(Context& context, const Parameters& parameters, Durable& durable);

@@ -33,9 +33,6 @@ struct Findings {
 
 /// A saga as far as it has got.
 struct State {
-  State() = default;
-  State(SagaId number, Shared<Statements> all, Bytes each)
-      : saga(number), statements(std::move(all)), size(each) {}
   Bytes bytes() const {
     return 48 + 8 * statements->reads().size() + size * statements->writes().size();
   }
@@ -45,14 +42,13 @@ struct State {
   Bytes size = 0;          ///< of each value to write
   std::uint32_t done = 0;  ///< services, in their order, that have done their step, or may have
   bool over = false;       ///< no step will follow: what was done stands, or is to be compensated
-  Findings findings;
+  Findings findings{};
 };
 
 /// Carry out your step.
 struct Step {
   static constexpr std::string_view name = "step";
   using Reply = Findings;
-  explicit Step(const State& of) : state(of) {}
   Bytes bytes() const { return state.bytes(); }
   State state;
 };
@@ -65,7 +61,6 @@ struct Noted {
 struct Event {
   static constexpr std::string_view name = "event";
   using Reply = Noted;
-  explicit Event(const State& of) : state(of) {}
   Bytes bytes() const { return state.bytes() + state.findings.size; }
   State state;
 };
@@ -74,7 +69,6 @@ struct Event {
 struct End {
   static constexpr std::string_view name = "end";
   using Reply = Noted;
-  End(SagaId of, const Findings& all) : saga(of), findings(all) {}
   Bytes bytes() const { return 32 + findings.size; }
   SagaId saga;
   Findings findings;

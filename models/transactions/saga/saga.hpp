@@ -45,6 +45,7 @@
 #include <string_view>
 #include <vector>
 
+#include "models/transactions/partitioned_store.hpp"
 #include "models/transactions/saga/events.hpp"
 #include "models/transactions/saga/messages.hpp"
 #include "sim/components/replication/waiting.hpp"
@@ -93,10 +94,6 @@ struct Record {
 
 /// A service's memory of a step, by which it knows one that it is asked for again.
 struct Entry {
-  Entry() = default;
-  Entry(Shared<Statements> all, const Findings& what, Time when)
-      : statements(std::move(all)), findings(what), since(when) {}
-
   Shared<Statements> statements;  ///< until the saga is over
   Findings findings;
   Time since{};
@@ -117,7 +114,7 @@ struct Durable : DurableState {
 inline constexpr ResourceKind open_sagas{"sagas", "limit of open sagas", resources::pool,
                                          "max_in_flight"};
 
-class Saga : public ModelNode<Saga> {
+class Saga : public ModelNode<Saga>, public PartitionedStore<Parameters> {
  public:
   using Parameters = saga::Parameters;
   using Durable = saga::Durable;
@@ -129,15 +126,6 @@ class Saga : public ModelNode<Saga> {
   static void settle(Parameters& parameters, const ServiceView& service, Settlement& out);
   static Claims claims(const Parameters&, const ServiceView&) {
     return {Claims::Partition::availability, Claims::Else::latency};
-  }
-  static Contact contact(const Parameters&) { return Contact::nearest; }
-  static DataKind data_kind(const Parameters&) { return DataKind::transactional; }
-  static bool serves(const Parameters&, OperationKind kind) {
-    return kind == OperationKind::get || kind == OperationKind::transaction;
-  }
-  static std::vector<EndpointId> replica_nodes(const Parameters& parameters,
-                                               const ServiceView& service, Key key) {
-    return {PartitionMap(service.nodes, parameters.partitioning).owner_of(key)};
   }
   static const Figures& figures();
 

@@ -20,7 +20,6 @@ struct ForLeader {
 /// Lock what is yours of these keys, and read it.
 struct Executed {
   static constexpr std::string_view name = "executed";
-  Executed() = default;
   bool accepted() const { return error == Error::none; }
   Bytes bytes() const { return 32 + size; }
 
@@ -113,7 +112,6 @@ struct Inquire : ForLeader {
 /// What did your part of these keys hold at this moment?
 struct Snapshot {
   static constexpr std::string_view name = "snapshot";
-  Snapshot() = default;
   bool accepted() const { return error == Error::none; }
   Bytes bytes() const { return 32 + size; }
 

@@ -18,8 +18,7 @@ constexpr std::uint32_t nowhere = std::numeric_limits<std::uint32_t>::max();
 struct ObservedList {
   TransactionId longest_reader = no_transaction;
   const Step* longest = nullptr;
-  TransactionId disagreeing_reader = no_transaction;  ///< the first, if any
-  const Step* disagreeing = nullptr;
+  bool has_disagreeing_read = false;
   std::uint32_t agreed = 0;               ///< how many elements all reads agree on
   std::size_t order_begin = 0;            ///< these elements' versions: ListObserver::order_
   std::uint32_t first_aborted = nowhere;  ///< the position of the first aborted element
@@ -137,9 +136,8 @@ class ListObserver {
       list.agreed = std::min(list.agreed, same);
       const std::uint32_t duplicate = first_duplicate(observed);
       if (duplicate < observed.size()) report_duplicates(id, read, key, duplicate);
-      if (list.disagreeing != nullptr) return;
-      list.disagreeing = &read;
-      list.disagreeing_reader = id;
+      if (list.has_disagreeing_read) return;
+      list.has_disagreeing_read = true;
       findings_.add(Anomaly::incompatible_order, {id, list.longest_reader}, [&] {
         return fmt::format(
             "{}'s read of {} returned {}, and {}'s returned {}: neither list is a prefix of the "

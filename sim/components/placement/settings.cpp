@@ -134,7 +134,8 @@ const ParameterTable<PartitionerSettings>& partitioner_parameters() {
     }
     return ParameterTable<PartitionerSettings>{
         choice("partitioner", &PartitionerSettings::kind, "how keys are assigned to shards",
-               std::move(kinds)),
+               std::move(kinds))
+            .as(ParameterInfo::Role::partitioner),
         integer("virtual_nodes", &PartitionerSettings::virtual_nodes,
                 "consistent, bounded, geographic: virtual nodes per shard on the ring (Cassandra: "
                 "num_tokens)")

@@ -47,15 +47,10 @@ Caller::Caller(Endpoint& client, RandomStream& backoff, const Upstream& upstream
     : endpoint_(client),
       random_(backoff),
       settings_(settings),
-      order_(NodeOrder::of(upstream.contact, upstream.nodes,
-                           [&](EndpointId node) {
-                             const World& world = client.world();
-                             const HostId host = world.endpoint(node).host();
-                             // A router knows where the replicas of its shards are.
-                             return upstream.model == nullptr
-                                        ? world.distance(client.host(), host)
-                                        : world.rough_distance(client.host(), host);
-                           })),
+      // A router knows where the replicas of its shards are. Those have no model.
+      order_(
+          NodeOrder::of(upstream.contact, upstream.nodes,
+                        distance_from(client.world(), client.host(), upstream.model == nullptr))),
       peer_(upstream.nodes.empty() ? no_endpoint : upstream.nodes.front()),
       alone_(upstream.nodes.size() < 2 && upstream.resolver == nullptr),
       replicas_(!upstream.keeper.empty() && upstream.keeper == upstream.name),
@@ -125,11 +120,8 @@ Task<Response> Caller::call(const Request& request, Candidates& candidates,
   }
   const auto nodes = found->nodes();
   if (nodes.empty()) co_return refused(Error::unavailable);
-  const NodeOrder order =
-      NodeOrder::of(resolver_->contact(), {nodes.begin(), nodes.end()}, [this](EndpointId node) {
-        const World& world = endpoint_.world();
-        return world.rough_distance(endpoint_.host(), world.endpoint(node).host());
-      });
+  const NodeOrder order = NodeOrder::of(resolver_->contact(), {nodes.begin(), nodes.end()},
+                                        distance_from(endpoint_.world(), endpoint_.host(), false));
   NodeSelection candidates({order, turn_++, random_.next(), request.key}, request.reads(), health(),
                            true);
   co_return co_await call(request, candidates, options);

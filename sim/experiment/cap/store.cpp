@@ -104,7 +104,7 @@ std::int64_t min_keys_of(const Scenario& scenario) {
     const std::int64_t shards = router.upstreams.empty()
                                     ? std::ssize(router.hosts)
                                     : scenario.services[router.upstreams.front()].copies;
-    const bool has_ranges = router.parameter("partitioner") == ParameterValue("range");
+    const bool has_ranges = is_set_to(router, ParameterInfo::Role::partitioner, "range");
     most = std::max(most, shards * (has_ranges ? std::get<std::int64_t>(ranges) : 1));
   }
   return most;

@@ -15,11 +15,11 @@ namespace {
 CountedFaults claimed_faults(const Scenario& scenario, bool draws_clients) {
   CountedFaults counted;
   for (const ServiceSettings& service : scenario.services) {
-    if (service.model->parameters().find("durability") != nullptr &&
-        !is_set_to(service, "durability", "fsync"))
+    if (find_role(service.model->parameters(), ParameterInfo::Role::durability) != nullptr &&
+        !has_durability(service, "fsync"))
       counted.unclaimed["power_loss"] =
           service.name + " does not sync before it acknowledges (durability)";
-    if (is_set_to(service, "failover", "none"))
+    if (service.has_manual_failover)
       counted.unclaimed["operation"] = "a promotion by hand loses what the replica lacks";
     if (!has_leader(*service.model))
       counted.unclaimed["retry"] = "a store without a leader need not recognise a repeated write";
@@ -50,7 +50,7 @@ CountedFaults counted_faults(const HuntOptions& options, const Scenario& scenari
 
 bool wipes_state(const Scenario& scenario) {
   const bool in_memory = std::ranges::any_of(scenario.services, [](const ServiceSettings& each) {
-    return is_set_to(each, "durability", "memory");
+    return has_durability(each, "memory");
   });
   return std::ranges::any_of(scenario.faults, [&](const FaultSettings& fault) {
     const auto* crash = std::get_if<CrashFault>(&fault.fault);

@@ -23,9 +23,9 @@ Claims deployed_claims(Scenario scenario, std::uint32_t store, Progress& progres
 
 std::string claimed_isolation(const ServiceSettings& store, const Claims& claims) {
   if (store.isolation.contains("promises")) return store.isolation.at("promises");
-  if (is_set_to(store, "isolation", "snapshot")) return "snapshot_isolation";
+  if (is_set_to(store, ParameterInfo::Role::isolation, "snapshot")) return "snapshot_isolation";
   for (const char* level : {"read_committed", "serializable"}) {
-    if (is_set_to(store, "isolation", level)) return level;
+    if (is_set_to(store, ParameterInfo::Role::isolation, level)) return level;
   }
   if (claims.on_partition == Claims::Partition::availability) return "read_uncommitted";
   return claims.otherwise == Claims::Else::latency ? "serializable" : "strict_serializable";

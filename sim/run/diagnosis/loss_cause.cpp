@@ -90,19 +90,16 @@ bool commits_asynchronously(const ServiceSettings& store) {
 
 std::string why_it_forgets(const Scenario& scenario, OwnerId service, Time at) {
   const ServiceSettings& store = *settings_until(scenario.services[service], at).back();
-  const bool in_memory = is_set_to(store, "durability", "memory");
-  const bool syncs = is_set_to(store, "durability", "fsync") &&
+  const bool in_memory = has_durability(store, "memory");
+  const bool syncs = has_durability(store, "fsync") &&
                      std::ranges::none_of(scenario.faults, [](const FaultSettings& fault) {
                        const auto* disk = std::get_if<DiskFault>(&fault.fault);
                        return disk != nullptr && disk->lose_syncs;
                      });
-  const bool has_snapshots = store.model->parameters().find("save") != nullptr &&
-                             store.parameter("save") != ParameterValue() &&
-                             !is_set_to(store, "save", "");
   std::string why;
   if (in_memory) {
-    why = has_snapshots ? "only the last snapshot is on disk (durability)"
-                        : "nothing is kept on disk, not even a snapshot (durability)";
+    why = store.has_snapshots ? "only the last snapshot is on disk (durability)"
+                              : "nothing is kept on disk, not even a snapshot (durability)";
   }
   for (const FaultSettings& fault : scenario.faults) {
     const auto* crash = std::get_if<CrashFault>(&fault.fault);
@@ -112,7 +109,8 @@ std::string why_it_forgets(const Scenario& scenario, OwnerId service, Time at) {
       if (crash->disk == DiskFate::lost) return "a disk was lost";
       if (in_memory || syncs) continue;
       why = "they were not synced to disk yet";
-      if (store.model->parameters().find("durability") != nullptr) why += " (durability)";
+      if (find_role(store.model->parameters(), ParameterInfo::Role::durability) != nullptr)
+        why += " (durability)";
     }
   }
   if (!commits_asynchronously(store)) return why;

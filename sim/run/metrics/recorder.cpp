@@ -461,7 +461,7 @@ void Recorder::count_losses(std::size_t service, std::span<const std::uint16_t> 
   const std::unique_ptr<WriteLedger> ledger = std::move(write_ledgers_[service]);
   if (ledger == nullptr) return;
   const Service& of = *services_[service];
-  const bool in_memory = is_set_to(of.settings(), "durability", "memory");
+  const bool in_memory = has_durability(of.settings(), "memory");
   bool has_crashed = false;
   for (std::size_t node = 0; node < of.size(); ++node) {
     has_crashed |= of.endpoint(node).since() > Time{};

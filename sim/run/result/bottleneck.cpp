@@ -36,7 +36,7 @@ std::optional<std::string> pool_of(const ServiceSettings& service) {
 /// any load, so only the share that new writes take counts.
 double demand_on(const Run& run, const ResourceUsage& usage, LoadWindow time) {
   const auto& backlog = run.recorder().backlogs(usage.key.of).worst();
-  if (usage.key.kind->name != "apply_threads" || !backlog || usage.utilisation < saturation)
+  if (!usage.key.kind->background || !backlog || usage.utilisation < saturation)
     return usage.utilisation;
   const auto& peak = backlog->longest;
   const auto& last = backlog->last;
@@ -330,7 +330,7 @@ Json LoadAnalysis::bottlenecks_in(const Stretch& stretch) const {
     // A pool that is only as busy as the cores under it is not the limit. Nor is a replica's apply
     // thread, which lags without slowing any client down.
     named.push_back(std::ranges::max(all, {}, [](const Candidate& candidate) {
-      if (candidate.declared && candidate.declared->key.kind->name == "apply_threads") return 0.0;
+      if (candidate.declared && candidate.declared->key.kind->background) return 0.0;
       return candidate.utilisation * (candidate.resource == MeteredResource::threads ? 0.98 : 1);
     }));
   }

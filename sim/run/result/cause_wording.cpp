@@ -231,7 +231,7 @@ const Blockage* CauseWording::due_to_driver(const Episode& of) const {
 
 bool CauseWording::has_driver(OwnerId owner) const {
   return is_service(owner)
-             ? is_set_to(scenario_.services[owner], "client", "driver")
+             ? is_set_to(scenario_.services[owner], ParameterInfo::Role::client_mode, "driver")
              : scenario_.workloads[owner - scenario_.services.size()].client == ClientMode::driver;
 }
 

@@ -22,59 +22,37 @@ bool acknowledges_alone(const ServiceSettings& store) {
     const ParameterValue value = value_in_role(store, role);
     return value != ParameterValue() ? to_json(value) : Json(otherwise);
   };
-  const Json quorum = setting(ParameterInfo::Role::write_quorum, 1);
   return setting(ParameterInfo::Role::acks, 0) == 0 &&
-         (quorum == 1 || quorum == "ONE" || quorum == "LOCAL_ONE" || quorum == "ANY");
+         (setting(ParameterInfo::Role::write_quorum, 1) == 1 || store.has_write_level_one);
 }
 
 constexpr const char* only_in_memory =
     "data is only in memory, so it is gone if the nodes that hold it crash (durability = memory)";
 
-/// Returns "name = value" if the service has one of these values, and otherwise an empty string.
-std::string setting_among(const ServiceSettings& service, const char* name,
-                          std::initializer_list<const char*> values) {
-  for (const char* value : values) {
-    if (is_set_to(service, name, value)) return fmt::format("{} = {}", name, value);
-  }
-  return "";
-}
-
 /// Returns the setting that lets a node acknowledge a write before it is synced to disk, if any.
 std::string unsynced_setting(const ServiceSettings& service) {
   if (commits_asynchronously(service))
     return find_role(service.model->parameters(), ParameterInfo::Role::flush_interval)->name;
-  return setting_among(service, "durability", {"write", "group"});
+  for (const char* level : {"write", "group"}) {
+    if (has_durability(service, level)) return fmt::format("durability = {}", level);
+  }
+  return "";
 }
 
 /// Adds the faults that lose acknowledged writes however many replicas have them.
 void add_losing_faults(Json& json, const ServiceSettings& service) {
-  const std::string stamps = setting_among(service, "write_versions", {"clock", "client"});
-  if (!stamps.empty() && is_set_to(service, "versions", "last_writer_wins"))
-    json["writes_lost_by"]["clock_skew"] = "clock skew (" + stamps + ")";
+  if (!service.skew_loses_because.empty())
+    json["writes_lost_by"]["clock_skew"] = "clock skew (" + service.skew_loses_because + ")";
   if (const std::string unsynced = unsynced_setting(service); !unsynced.empty())
     json["writes_lost_by"]["power_loss"] = "a power loss (" + unsynced + ")";
-  if (is_set_to(service, "durability", "memory"))
+  if (has_durability(service, "memory"))
     json["writes_lost_by"]["restart"] = "a restart (durability = memory)";
-}
-
-/// Adds what linearizability rests on besides overlapping quorums.
-void add_conditions(Json& json, const ServiceSettings& store, std::size_t replicas) {
-  const auto add = [&](const char* key, const char* clause, const std::string& setting) {
-    if (!setting.empty()) json["guarantee_assumes"][key] = fmt::format("{} ({})", clause, setting);
-  };
-  if (replicas > 1) {
-    add("write_back", "reads write back", setting_among(store, "read_repair", {"blocking"}));
-    add("two_rounds", "writes take two rounds", setting_among(store, "write_versions", {"quorum"}));
-  }
-  add("clock_skew", "clocks stay within clock_uncertainty",
-      setting_among(store, "reads", {"timestamp"}));
-  add("power_loss", "no replica loses power", unsynced_setting(store));
 }
 
 Json risks_of(const ServiceSettings& store, std::size_t replicas) {
   Json risks = Json::object();
-  if (is_set_to(store, "durability", "memory")) risks["lost_writes"] = only_in_memory;
-  if (replicas == 1 && is_set_to(store, "durability", "write"))
+  if (has_durability(store, "memory")) risks["lost_writes"] = only_in_memory;
+  if (replicas == 1 && has_durability(store, "write"))
     risks["lost_writes"] =
         "a power loss wipes the only copy of a recent write (durability = write)";
   if (commits_asynchronously(store) && !store.lost_because.empty())
@@ -144,13 +122,13 @@ void add_waits(Json& json, const ServiceSettings& store) {
     return;
   }
   if (!store.reads_wait_for.empty()) json["waits_for"]["get"] = store.reads_wait_for;
-  const bool syncs = is_set_to(store, "durability", "fsync") && !commits_asynchronously(store);
+  const bool syncs = has_durability(store, "fsync") && !commits_asynchronously(store);
   json["waits_for"]["put"] = store.writes_wait_for + (syncs ? " and an fsync" : "");
 }
 
 void add_record_risks(Json& json, const ServiceSettings& service) {
   for (const ServiceSettings* each : settings_until(service)) {
-    if (is_set_to(*each, "durability", "memory")) json["record_loss_risk"] = only_in_memory;
+    if (has_durability(*each, "memory")) json["record_loss_risk"] = only_in_memory;
     if (!each->lost_because.empty()) json["record_loss_risk"] = each->lost_because;
     add_losing_faults(json, *each);
   }
@@ -183,7 +161,10 @@ void add_guarantees(Json& json, const Run& run, OwnerId service) {
   if (claims.is_proven && why_it_forgets(scenario, service).empty() && risks.empty() &&
       !has_wrong_clock(scenario, service) && store.later.empty()) {
     json["guaranteed"] = "linearizable";
-    add_conditions(json, store, replicas);
+    for (const auto& [key, clause] : store.guarantee_assumes)
+      json["guarantee_assumes"][key] = clause;
+    if (const std::string unsynced = unsynced_setting(store); !unsynced.empty())
+      json["guarantee_assumes"]["power_loss"] = "no replica loses power (" + unsynced + ")";
   }
 }
 

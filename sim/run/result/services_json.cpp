@@ -254,7 +254,7 @@ class ServiceAnalyst {
   Json slow_fsync(std::size_t index) const {
     constexpr double min_seconds = 0.002;
     const ServiceSettings& service = scenario_.services[index];
-    if (!is_set_to(service, "durability", "fsync") || commits_asynchronously(service) ||
+    if (!has_durability(service, "fsync") || commits_asynchronously(service) ||
         service.hosts.empty())
       return nullptr;
     double mean = std::numeric_limits<double>::infinity();
@@ -262,7 +262,8 @@ class ServiceAnalyst {
       mean = std::min(mean, scenario_.topology.hosts[index_of(host)].settings.disk.fsync.mean());
     }
     if (mean < min_seconds || std::isinf(mean)) return nullptr;
-    return {{"mean", mean}, {"blocks_reads", is_set_to(service, "log_sync", "blocking")}};
+    return {{"mean", mean},
+            {"blocks_reads", is_set_to(service, ParameterInfo::Role::log_sync, "blocking")}};
   }
 
   /// In the order in which they first had a leader; none if the service stays within one region.

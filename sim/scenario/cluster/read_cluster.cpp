@@ -11,6 +11,7 @@
 #include "sim/scenario/cluster/replica_placement.hpp"
 #include "sim/scenario/fault/roles.hpp"
 #include "sim/scenario/prices/pricing.hpp"
+#include "sim/scenario/schema/parameter_roles.hpp"
 
 namespace faultline {
 namespace {
@@ -21,10 +22,6 @@ constexpr std::size_t map_nodes = 3;
 constexpr const char* map_preset = "etcd";
 
 std::size_t divide_up(std::size_t number, std::size_t by) { return (number + by - 1) / by; }
-
-bool is_set(const ServiceSettings& service, const char* parameter) {
-  return !std::holds_alternative<std::monostate>(service.parameter(parameter));
-}
 
 bool take_dedicated(const Reading& reading, ObjectReader& object) {
   const Json::json_pointer hosts(object.at("hosts"));
@@ -302,14 +299,15 @@ void ClusterReader::add_parts(std::vector<ServiceSettings>& parts) const {
       reading_.problem(object_.at(key), "has no effect where clients route (remove it)");
   }
   if (migrates()) {
-    if (store_.model->parameters().find("move_rate") != nullptr && is_set(store_, "move_rate"))
-      set_default(router, "move_rate", to_json(store_.parameter("move_rate")));
+    const ParameterValue rate = value_in_role(store_, ParameterInfo::Role::move_rate);
+    if (rate != ParameterValue()) set_default(router, "move_rate", to_json(rate));
     set_default(router, "during_move", "forward");
     set_default(router, "cached_map", true);
     if (clients_route) router.hosts = store_.hosts;  // every node redirects
   }
   if (!clients_route) {
-    if (!is_set(router, "check_timeout")) set_default(router, "check_timeout", "2s");
+    if (router.parameter("check_timeout") == ParameterValue())
+      set_default(router, "check_timeout", "2s");
     // Other libraries know one replica group only.
     const Preset* const preset = find_preset(store_.preset);
     if (preset != nullptr && preset->driver &&

@@ -3,13 +3,12 @@
 #include <algorithm>
 
 #include "sim/engine/platform_file.hpp"
-#include "sim/scenario/schema/parameter_roles.hpp"
 
 namespace faultline {
 
 StampingClients stamping_clients(const Scenario& scenario, const ServiceSettings& store) {
   StampingClients found;
-  if (store.library == nullptr || !is_set_to(store, "write_versions", "client")) return found;
+  if (store.library == nullptr || !store.clients_stamp_writes) return found;
   const auto is_store = [&](std::uint32_t each) {
     return scenario.services[each].name == store.name;
   };

@@ -117,9 +117,10 @@ struct SiteDemand {
 std::vector<SiteDemand> demand_by_site(const Scenario& scenario, const ServiceSettings& name,
                                        const Demand& demand) {
   if (name.model->resolver(name.parameters.get()) == nullptr) return {};
-  const bool by_weight = is_set_to(name, "answers", "weighted");
-  const bool by_distance = is_set_to(name, "answers", "nearest");
-  if (!by_weight && !by_distance && !is_set_to(name, "answers", "failover")) return {};
+  using Role = ParameterInfo::Role;
+  const bool by_weight = is_set_to(name, Role::site_policy, "weighted");
+  const bool by_distance = is_set_to(name, Role::site_policy, "nearest");
+  if (!by_weight && !by_distance && !is_set_to(name, Role::site_policy, "failover")) return {};
   std::vector<SiteDemand> sites;
   for (const std::uint32_t service : name.upstreams) {
     std::set<std::uint32_t> regions;
@@ -130,7 +131,8 @@ std::vector<SiteDemand> demand_by_site(const Scenario& scenario, const ServiceSe
   }
   std::vector<double> weights(sites.size());
   if (by_weight) {
-    weights = read_weights(std::get<std::string>(name.parameter("weights")), sites.size());
+    weights =
+        read_weights(std::get<std::string>(value_in_role(name, Role::site_weights)), sites.size());
   } else {
     for (const auto& clients : demand.from) {
       const auto first = std::ranges::min_element(sites, {}, [&](const SiteDemand& site) {

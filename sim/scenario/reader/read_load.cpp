@@ -185,7 +185,7 @@ void find_homes(Reading& reading, const ObjectReader& workload, WorkloadSettings
   std::set<std::uint32_t> homes;
   for (std::uint32_t i = 0; i < services.size() && homes.empty(); ++i) {
     if (!reading.is_settled(services[i].name) ||
-        !is_set_to(services[i], "partitioner", "geographic") ||
+        !is_set_to(services[i], ParameterInfo::Role::partitioner, "geographic") ||
         !reaches(services, static_cast<std::uint32_t>(target - services.data()), i))
       continue;
     const bool routes = services[i].model->finds_copies();

@@ -18,6 +18,7 @@
 #include "sim/scenario/prices/pricing.hpp"
 #include "sim/scenario/reader/draft.hpp"
 #include "sim/scenario/reader/reading.hpp"
+#include "sim/scenario/schema/parameter_roles.hpp"
 #include "sim/scenario/service_cycles.hpp"
 
 namespace faultline {
@@ -340,8 +341,8 @@ void read_service(Reading& reading, ServiceSettings& service, const Located& at,
   read_parameters(reading, service, object);
   read_lifecycle(reading, object, service);
   if (preset != nullptr) apply_preset(reading, *preset, service, at);
-  if (row_locks && *row_locks->value != (service.model->parameters().find("isolation") != nullptr &&
-                                         service.parameter("isolation") != ParameterValue())) {
+  const bool has_level = value_in_role(service, ParameterInfo::Role::isolation) != ParameterValue();
+  if (row_locks && *row_locks->value != has_level) {
     reading.problem(row_locks->pointer,
                     R"(a store locks its rows if and only if it has an "isolation" (remove it))");
   }

@@ -33,15 +33,8 @@ PresetLevels levels_of_preset(const ServiceSettings& store) {
           !preset->real_names.contains("isolation")};
 }
 
-/// A leaderless store needs Paxos for it, and one with several leaders a single leader per region.
 bool tests_conditions(const ServiceSettings& store) {
-  const auto has = [&](const char* key) { return store.model->parameters().find(key) != nullptr; };
-  if (has("paxos_variant")) return store.parameter("paxos_variant") != ParameterValue();
-  if (has("regional")) {
-    return store.parameter("regional") == ParameterValue(true) &&
-           store.parameter("conflicts") == ParameterValue(std::string("last_writer_wins"));
-  }
-  return implements(*store.model, ConditionalWrites::interface_name);
+  return implements(*store.model, ConditionalWrites::interface_name) && !store.ignores_conditions;
 }
 
 std::string why_no_transaction(std::span<const ServiceSettings> services,

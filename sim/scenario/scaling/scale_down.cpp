@@ -484,7 +484,7 @@ bool can_scale_down(const Scenario& scenario) {
     const bool names_keys =
         each.model->finds_copies() && ranges != ParameterValue() && ranges != ParameterValue("");
     return each.is_cluster() || each.initial_size || names_keys ||
-           is_set_to(each, "scales", "cores");
+           is_set_to(each, ParameterInfo::Role::scaled_resource, "cores");
   };
   return !changes_services(scenario) && !scenario.topology.platform_file &&
          std::ranges::none_of(scenario.services, is_fixed);

@@ -24,12 +24,15 @@ ParameterValue value_in_role(const Settings& service, ParameterInfo::Role role) 
   return info == nullptr ? ParameterValue() : list.read(service.parameters.get(), info->name);
 }
 
-/// Whether the model of a service has the choice `name`, and its value is `choice`.
+/// Whether the service has a parameter with `role`, and its value is `choice`.
 template <class Settings>
-bool is_set_to(const Settings& service, std::string_view name, const char* choice) {
-  const ParameterList& list = service.model->parameters();
-  return list.find(name) != nullptr &&
-         list.read(service.parameters.get(), name) == ParameterValue(std::string(choice));
+bool is_set_to(const Settings& service, ParameterInfo::Role role, const char* choice) {
+  return value_in_role(service, role) == ParameterValue(std::string(choice));
+}
+
+template <class Settings>
+bool has_durability(const Settings& service, const char* level) {
+  return is_set_to(service, ParameterInfo::Role::durability, level);
 }
 
 }  // namespace faultline

@@ -366,9 +366,8 @@ Task<bool> Clients::look_up(std::size_t session, Route& route) {
   if (!found) found = co_await resolver.ask(calls_.timeout);
   const auto nodes = found->nodes();
   if (nodes.empty()) co_return false;
-  known.order.assign(rule_of(settings_, resolver.contact()), nodes, [&](EndpointId node) {
-    return world_.rough_distance(endpoint.host(), world_.endpoint(node).host());
-  });
+  known.order.assign(rule_of(settings_, resolver.contact()), nodes,
+                     distance_from(world_, endpoint.host(), false));
   route = route.over(known.order);
   co_return true;
 }

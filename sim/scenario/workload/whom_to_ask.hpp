@@ -37,10 +37,7 @@ inline ClientSite site_of(const WorkloadSettings& settings, std::uint32_t site,
 
 inline NodeOrder order_from(HostId host, const World& world, Contact rule,
                             const std::vector<EndpointId>& nodes, bool knows_zones = true) {
-  return NodeOrder::of(rule, nodes, [&](EndpointId node) {
-    const HostId other = world.endpoint(node).host();
-    return knows_zones ? world.distance(host, other) : world.rough_distance(host, other);
-  });
+  return NodeOrder::of(rule, nodes, distance_from(world, host, knows_zones));
 }
 
 }  // namespace faultline

@@ -53,8 +53,6 @@ struct ClusterGossip {
   using Reply = void;
   using Handler = Cluster;
   enum class Kind : std::uint8_t { ping, pong };
-  ClusterGossip(Kind what, EndpointId declared, Shared<std::vector<ShardReport>> known)
-      : kind(what), failed(declared), news(std::move(known)) {}
   Kind kind;
   EndpointId failed;  ///< a leader that the sender has just declared failed
   Shared<std::vector<ShardReport>> news;
