@@ -1,4 +1,4 @@
-// Memory by cache lines: allocating it, and prefetching it.
+// Allocates and prefetches memory in whole cache lines.
 #pragma once
 
 #include <cstddef>
@@ -9,12 +9,12 @@ namespace faultline {
 inline constexpr std::size_t cache_line = 64;
 inline constexpr std::size_t huge_page = std::size_t{2} << 20U;
 
-/// For memory that has not been touched yet: one page fault instead of 512.
+/// Call this before the memory is touched. It then takes one page fault instead of 512.
 void prefer_huge_pages(void* memory, std::size_t size);
 /// Memory that begins with a cache line. From the size of a huge page on it is backed by huge pages
 /// where the system has them, so that random accesses do not miss the TLB as well as the cache.
 void* allocate_lines(std::size_t size);
-/// `size`: as it was allocated.
+/// `size` must be the size that was allocated.
 void release_lines(void* memory, std::size_t size) noexcept;
 
 /// The first cache lines of an object, in one word. Only a hint: the object may be gone.

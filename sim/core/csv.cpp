@@ -237,8 +237,8 @@ void CsvTable::keep_only(const std::string& heading, const std::string& value) {
   filters_.emplace_back(*found, value);
 }
 
-/// Of all rows that could be the header, under any separator, the first with the most names: a
-/// title such as "Time,10:00" has fewer. libCacheSim and NumPy write theirs `in_comment`.
+/// Picks the first candidate row with the most names, under any separator. A title such as
+/// "Time,10:00" has fewer. libCacheSim and NumPy write their header `in_comment`.
 bool CsvTable::find_header(const HeadingTest& is_heading, bool in_comment) {
   const auto is_name = [](const CsvCell& cell) {
     return !cell.text.empty() && !starts_like_number(cell.text);
@@ -447,7 +447,7 @@ bool CsvTable::next(CsvScanner& scanner, CsvRow& row, Skipped& skipped) const {
 }
 
 void CsvTable::preview(const std::function<void(const CsvRow&)>& visit) const {
-  constexpr std::size_t max_errors = 1000;  // no reader goes on for longer
+  constexpr std::size_t max_errors = 1000;  // No reader goes on after more errors.
   CsvScanner scanner = scanner_;
   Skipped skipped;
   CsvRow row;

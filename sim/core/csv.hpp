@@ -26,7 +26,7 @@ struct CsvCell {
   std::size_t column = 1;
 };
 
-/// Something wrong at a place in a CSV file.
+/// An error at a position in a CSV file.
 class CsvError : public std::runtime_error {
  public:
   CsvError(const CsvCell& at, const std::string& message)
@@ -71,7 +71,7 @@ class CsvScanner {
 
 /// An empty cell if the row is too short.
 const CsvCell& cell_at(const CsvRow& row, std::size_t column);
-/// All cells but these, joined: what tells one series from another.
+/// Joins all cells except these. The result identifies a series.
 std::string labels_of(const CsvRow& row, std::initializer_list<std::size_t> except);
 
 struct Transcript;
@@ -120,7 +120,7 @@ class CsvTable {
   /// The next row of data; false at the end. It may have fewer cells than the header, but not more.
   /// Throws CsvError for a malformed row, and can then go on after it.
   bool next(CsvRow& row) { return next(scanner_, row, skipped_); }
-  /// Shows each well-formed row that next() is yet to give.
+  /// Visits each well-formed row that next() has not returned yet.
   void preview(const std::function<void(const CsvRow&)>& visit) const;
 
   /// What was skipped or assumed so far: "skipped 2 title rows".
@@ -165,7 +165,7 @@ class CsvTable {
 /// The bytes of a file that a scenario names. Throws BadValue.
 std::string read_csv_file(const std::string& path);
 
-/// #N/A, #DIV/0!, #### and their kin, in any language.
+/// Recognises #N/A, #DIV/0!, #### and similar errors, in any language.
 bool is_spreadsheet_error(std::string_view cell);
 /// Whether it begins as a number or a date does.
 bool starts_like_number(std::string_view cell);

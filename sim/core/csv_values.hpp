@@ -16,8 +16,8 @@ namespace faultline {
 class NumberStyle {
  public:
   NumberStyle() = default;
-  /// Of the rows that the table is yet to give. Between semicolons, `counts` such as "9.000" have a
-  /// thousands separator.
+  /// Infers the style from the table's unread rows. In a file that is separated by semicolons,
+  /// `counts` such as "9.000" have a thousands separator.
   NumberStyle(const CsvTable& table, std::size_t column, bool counts = false);
 
   /// The cell with a decimal point and without thousands separators; what follows the number stays.

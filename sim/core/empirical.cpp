@@ -21,7 +21,7 @@ bool is_known_heading(std::string_view heading) {
          is_one_of(heading, {"metric_value", "elapsed", "response-time", "ttime"});
 }
 
-/// Where a tool keeps the response times; empty if the table is of none.
+/// Returns the column in which a known tool keeps response times, or else an empty string.
 std::string usual_heading(const CsvTable& table, Unit unit) {
   const std::vector<CsvCell>& header = table.header();
   if (header.size() == 2 && is_count_heading(header[1].text)) return header[0].text;
@@ -198,7 +198,7 @@ class EmpiricalReader {
     }
   }
 
-  /// Whether it had a value.
+  /// Returns whether the row had a value.
   bool read_row(const CsvRow& row, const NumberStyle& style) {
     const std::vector<CsvCell>& cells = row.cells;
     if (std::max(column_, metric_column_.value_or(0)) >= cells.size()) {
@@ -243,12 +243,12 @@ class EmpiricalReader {
   JmeterControllers controllers_;
   TotalRows totals_;
   std::size_t column_ = 0;
-  std::optional<std::size_t> metric_column_;  ///< of k6
+  std::optional<std::size_t> metric_column_;  ///< Only an export of k6 has it.
   std::string plain_unit_;
   std::vector<double> values_;
   std::optional<std::size_t> count_column_;
   NumberStyle count_style_;
-  std::vector<double> counts_;  ///< of the values
+  std::vector<double> counts_;  ///< There is one for each value.
   std::size_t other_metrics_ = 0;
   std::size_t without_value_ = 0;
   std::size_t short_rows_ = 0;

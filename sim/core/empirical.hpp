@@ -16,7 +16,7 @@ inline constexpr std::size_t max_empirical_values = 10'000'000;
 struct EmpiricalColumn {
   std::vector<double> values;      ///< in the base unit; at least one, unless there is a summary
   std::vector<std::string> notes;  ///< what was skipped or assumed
-  std::optional<Distribution> summary{};  ///< of a table of counts, buckets or percentiles
+  std::optional<Distribution> summary{};  ///< Counts, buckets and percentiles give one.
 };
 
 /// The column with this heading, or the metric of this name in an export of k6 or Prometheus;

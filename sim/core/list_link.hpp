@@ -10,7 +10,7 @@ struct ListLink {
   ListLink& operator=(const ListLink&) = delete;
 
   bool alone() const { return next == this; }
-  /// Before the sentinel is the end of the list.
+  /// Inserting before the sentinel appends to the list.
   void insert_before(ListLink& other) {
     previous = other.previous;
     next = &other;

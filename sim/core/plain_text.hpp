@@ -11,7 +11,7 @@
 
 namespace faultline {
 
-/// With ASCII letters in lower case.
+/// Converts only ASCII letters.
 std::string in_lower_case(std::string_view text);
 
 bool is_one_of(std::string_view word, std::initializer_list<std::string_view> words);

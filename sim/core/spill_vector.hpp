@@ -90,7 +90,7 @@ class SpillVector {
   /// Whether there are more items than the limit.
   bool spilled() const { return file_ != nullptr; }
   void lower_limit(std::size_t limit) { limit_ = std::min(limit_, limit); }
-  /// Makes room for `count` more items than there is room for now, up to the limit.
+  /// Grows the capacity by `count` items, up to the limit.
   void reserve_more(std::size_t count) {
     recent_.reserve(std::min(recent_.capacity() + count, limit_));
     prefer_huge_pages(recent_.data(), recent_.capacity() * sizeof(T));
@@ -103,8 +103,7 @@ class SpillVector {
   }
   void push_back(T item) { emplace_back() = item; }
 
-  /// To change an item. An old one stays in memory until the next spill, so whoever only reads
-  /// many should use the const overload.
+  /// An old item stays in memory until the next spill, so use the const overload for reading.
   T& operator[](std::size_t index) {
     if (index >= spilled_) [[likely]]
       return recent_[index - spilled_];
@@ -184,7 +183,7 @@ class SpillVector {
 
   std::vector<T>& recent_;
   std::size_t spilled_ = 0;  ///< items in the file
-  std::size_t limit_;        ///< of `recent_`
+  std::size_t limit_;        ///< `recent_` holds at most this many items.
   std::size_t max_size_;
   const char* too_many_;
   std::unique_ptr<SpillFile> file_;

@@ -131,7 +131,7 @@ class TimingWheel {
   std::size_t size_ = 0;
   std::uint64_t used_words_ = 0;
   std::array<std::uint64_t, word_bits> used_slots_{};
-  std::array<Entry*, slots> last_{};  ///< of each slot; its successor is the slot's first
+  std::array<Entry*, slots> last_{};  ///< Each slot's last entry links to its first.
   std::array<Entry, capacity> entries_;
 };
 

@@ -145,7 +145,7 @@ bool TotalRows::are_totals(std::size_t begin, std::size_t end) const {
     const bool is_sum =
         row.value > data.max && std::abs(row.value - data.sum) <= row.resolution / 2 + slack;
     const bool is_mean = std::abs(row.value - data.sum / rows) <= row.resolution / 2 + slack / rows;
-    // Whatever stands beside the sum of so many is a median, a count or the like.
+    // Beside the sum of so many rows, any other value is a median, a count or the like.
     if (is_sum && data.rows >= many_rows) return true;
     const bool precise = row.resolution > 0 && 1000 * row.resolution < data.max - data.min;
     found = found || row.labelled || (unlike && (is_sum || is_mean)) ||

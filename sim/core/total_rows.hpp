@@ -38,7 +38,7 @@ class TotalRows {
   struct Row {
     Summary above;
     double value;
-    double resolution;  ///< what its last digit is worth
+    double resolution;  ///< This is the value of its last digit.
     /// The first row with text, numbers and empty cells in the same columns.
     std::size_t first_alike;
     bool labelled;

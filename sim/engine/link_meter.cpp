@@ -19,7 +19,7 @@ namespace faultline {
 }
 
 void LinkMeter::close_phase(std::size_t phase, std::size_t phases) {
-  if (closed_.size() > phases + 1) closed_[phases] = std::move(closed_.back());  // a run cut short
+  if (closed_.size() > phases + 1) closed_[phases] = std::move(closed_.back());  // It ended early.
   closed_.resize(phases + 1);
   for (Link& link : open_) {
     const Load load = std::exchange(link.load, {});

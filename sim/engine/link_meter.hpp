@@ -23,7 +23,7 @@ class LinkMeter {
   using Loads = std::map<std::string, Load>;  ///< by name of the link
 
   void add(const PlatformRoute& route, Bytes size);
-  /// What was sent since the last call belongs to `phase`; to none if that is `phases`.
+  /// Assigns the traffic since the last call to `phase`, or drops it if `phase` equals `phases`.
   void close_phase(std::size_t phase, std::size_t phases);
   /// The links that were used in a phase; the number of phases stands for all of them together.
   const Loads& loads(std::size_t phase) const;
@@ -41,7 +41,7 @@ class LinkMeter {
   std::vector<Loads> closed_;
 };
 
-/// It stays empty without a platform file.
+/// The meter stays empty without a platform file.
 LinkMeter& link_meter_of(Simulation& simulation);
 
 }  // namespace faultline

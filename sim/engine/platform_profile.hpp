@@ -34,7 +34,7 @@ struct ProfileSource {
   std::string text;
   std::string file;
   std::size_t first_line = 1;
-  double periodicity = 0;  ///< of a <trace> element, in seconds; none unless positive
+  double periodicity = 0;  ///< A <trace> element repeats after these seconds, if positive.
 };
 
 /// Parses lines of "TIME VALUE", "LOOPAFTER DELAY" and "PERIODICITY PERIOD". Throws BadValue with

@@ -292,14 +292,14 @@ class PlatformSplitter {
   std::exception_ptr error_;
   PlatformXml xml_;
   std::vector<std::string> open_;  ///< elements, the outermost first
-  std::size_t withheld_ = 0;       ///< how many of them SimGrid does not get
+  std::size_t withheld_ = 0;       ///< SimGrid does not get this many of them.
   bool in_tag_ = false;            ///< the last start tag written still lacks its ">"
   std::size_t vivaldi_depth_ = 0;  ///< the size of `open_` directly inside a Vivaldi zone
   std::size_t skipped_lines_ = 0;
   std::size_t written_lines_ = 1;
   std::size_t properties_ = 0;
   std::map<std::string, ProfileSource> traces_;
-  ProfileSource* trace_ = nullptr;  ///< whose text is being read
+  ProfileSource* trace_ = nullptr;  ///< The parser is reading the text of this trace.
   std::vector<Attachment> attachments_;
 };
 

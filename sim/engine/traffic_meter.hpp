@@ -17,7 +17,7 @@ class TrafficMeter {
   enum class Role : std::uint8_t {
     server,
     managed,  ///< traffic within its region is free, in both directions
-    edge,     ///< of a CDN: only what it sends to clients counts, and nothing that it is sent
+    edge,     ///< Only what a CDN sends to clients counts. What it receives is free.
     client    ///< stands for the internet; what it sends is free
   };
   struct Party {
@@ -32,7 +32,7 @@ class TrafficMeter {
     Bytes internet = 0;
   };
 
-  /// It counts nothing before. `parties`: by host.
+  /// Nothing is counted before this call. `parties` is indexed by host.
   void start(std::vector<Party> parties) {
     parties_ = std::move(parties);
     sent_.resize(parties_.size());

@@ -7,7 +7,7 @@
 
 namespace faultline {
 
-/// Throws BadInput: `place` is the option or the file, `what` is wrong with it (what to do).
+/// Throws BadInput. `place` is the option or the file, and `what` has the problem and the remedy.
 [[noreturn]] inline void refuse(const std::string& place, const std::string& what) {
   throw BadInput({Problem{place, 0, 0, "", what}});
 }

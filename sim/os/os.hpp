@@ -47,7 +47,6 @@ pid_t start_process(const std::function<int()>& work,
 void* map_shared(std::size_t size);
 void unmap_shared(void* memory, std::size_t size);
 
-/// The path of this program.
 std::string program_path();
 /// Whether execvp() would find a program.
 bool can_execute(const std::string& name);

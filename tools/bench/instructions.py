@@ -51,7 +51,7 @@ def idle(preset: str) -> Callable[[int], Json]:
 class Row:
     name: str
     scenario: Callable[[int], Json]
-    size: int  # of the short run; the long one has three times as much
+    size: int  # The short run has this size, and the long one three times as much.
     recorded: int  # instructions of the packaged program on x86-64
 
 

@@ -21,13 +21,13 @@ struct Slot {
   bool kept = false;
 };
 
-/// Matches the longest common subsequence, and inserts slots for the other labels while there is
-/// room. Returns the slot of each label, or null.
+/// Matches the longest common subsequence, and inserts slots for the other labels up to a limit.
+/// Returns the slot of each label, or null.
 std::vector<Slot*> merge_into(std::list<Slot>& slots, const Labels& labels) {
   Labels known;
   for (const Slot& slot : slots) known.push_back(slot.label);
   const std::size_t count = std::min(labels.size(), max_aligned_steps);
-  std::vector common(count + 1, std::vector<int>(known.size() + 1));  // of the two suffixes
+  std::vector common(count + 1, std::vector<int>(known.size() + 1));  // It is indexed by suffixes.
   for (std::size_t i = count; i-- > 0;) {
     for (std::size_t j = known.size(); j-- > 0;) {
       common[i][j] = labels[i] == known[j] ? common[i + 1][j + 1] + 1
@@ -113,7 +113,8 @@ void rearrange(Block& shape, Block pattern) {
 }  // namespace
 
 std::size_t unify_order(std::vector<Block>& shapes) {
-  std::map<Labels, std::map<Labels, std::vector<Block*>>> by_calls;  // and then by their order
+  // It groups the shapes by their calls, and then by the order of those.
+  std::map<Labels, std::map<Labels, std::vector<Block*>>> by_calls;
   for (Block& shape : shapes) {
     const Arrangement arrangement(shape);
     if (!arrangement.is_unambiguous) continue;

@@ -35,7 +35,7 @@ double sum_over_keys(KeySpace space, const std::function<double(double)>& term) 
   return sum([&](double weight) { return term(weight / norm); });
 }
 
-/// The fewest keys of which `is_enough` holds.
+/// Returns the smallest key space for which `is_enough` holds.
 KeySpace fewest_keys(double exponent, const std::function<bool(KeySpace)>& is_enough) {
   double low = 1;
   double high = max_fitted_keys;
@@ -79,14 +79,14 @@ CacheFit::Cache expiry_of(const Lookups& lookups) {
     if (missed(lookup) && lookup->key != 0) filled[lookup->key] = lookup->end;
   }
   std::ranges::sort(ages);
-  double young_hits = 0;  // minus young misses
+  double young_hits = 0;  // Each young miss subtracts one.
   std::pair<double, std::size_t> best{0, 0};
   for (std::size_t i = 0; i < ages.size(); ++i) {
     young_hits += ages[i].second ? -1 : 1;
     if (young_hits > best.first) best = {young_hits, i + 1};
   }
   const auto [evidence, young] = best;
-  const double old_misses = evidence - young_hits;  // minus old hits
+  const double old_misses = evidence - young_hits;  // Each old hit subtracts one.
   const auto old = static_cast<double>(ages.size() - young);
   if (evidence >= min_evidence && old_misses >= std::max(min_evidence, 0.9 * old)) {
     return {significant((ages[young - 1].first + ages[young].first) / 2, 2), true};

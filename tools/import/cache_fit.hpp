@@ -11,7 +11,7 @@ namespace faultline::traces {
 
 struct KeySpace {
   std::int64_t keys = 1;
-  double exponent = 0;  ///< of Zipf's law
+  double exponent = 0;  ///< This is the exponent of Zipf's law.
 };
 
 struct CacheTable {

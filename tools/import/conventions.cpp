@@ -205,7 +205,7 @@ class SpanReader {
       probability = 1 - static_cast<double>(threshold) / std::pow(16, digits.size());
     } else if (const auto exponent =
                    finite_number(tracestate_value(get({"w3c.tracestate"}), "p:"))) {
-      probability = std::exp2(-*exponent);  // the earlier draft, OTEP 168
+      probability = std::exp2(-*exponent);  // This is the earlier draft, OTEP 168.
     } else if (get({"sampler.type"}) == "probabilistic") {
       probability = finite_number(get({"sampler.param"})).value_or(0);
     }
@@ -341,7 +341,7 @@ class SpanReader {
         type_.verb = Verb::write;
       read_table(words);
     } else if (type_.verb == Verb::read && !mentions(command, {"get"})) {
-      type_.table = meaning_.key = fingerprint(command);  // no lookup that a refill could follow
+      type_.table = meaning_.key = fingerprint(command);  // No refill can follow such a read.
     } else if (words.size() > 1 && words[1] != "?" && !words[1].starts_with('[')) {
       meaning_.key = fingerprint(words[1]);
       const std::size_t prefix = words[1].find_first_of(":_/");
@@ -375,7 +375,7 @@ class SpanReader {
     const std::string_view cluster = get({"upstream_cluster", "upstream_cluster.name"});
     if (get({"component"}) != "proxy" || (cluster.empty() && get({"response_flags"}).empty()))
       return span_.kind;
-    // Istio's marks, and Consul's.
+    // Istio and Consul mark their sidecars.
     const bool is_sidecar = get({"node_id"}).starts_with("sidecar~") ||
                             cluster.starts_with("inbound|") || cluster == "local_app";
     type_.proxy = is_sidecar ? Proxy::sidecar : Proxy::gateway;
@@ -468,7 +468,7 @@ class SpanReader {
     }
   }
 
-  /// With a space after it, if there is one.
+  /// Returns the method and a space, or an empty string.
   std::string http_method() const {
     const std::string given = in_lower_case(get({"http.request.method", "http.method"}));
     const std::string word = (given.empty() ? name_.substr(0, name_.find(' ')) : given) + " ";

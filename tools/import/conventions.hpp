@@ -30,7 +30,7 @@ constexpr bool is_to_infrastructure(Role role) { return role > Role::client; }
 /// `set` replaces a whole value in a cache, and so may be a refill.
 enum class Verb : std::uint8_t { read, write, set, remove, begin, commit };
 
-/// Where a name comes from, the least telling first.
+/// Where a name comes from. The least informative source is first.
 enum class NameSource : std::uint8_t { span, path, rpc_path, route };
 
 /// What a span of Envoy measures. Attributes give the first three; see proxies.hpp for the others.
@@ -62,22 +62,22 @@ struct TracedResource {
 struct SpanType {
   std::string service;
   Role role = Role::internal;
-  std::string name;  ///< of the endpoint or topic, without ids
+  std::string name;  ///< It names the endpoint or topic, without ids.
   NameSource source = NameSource::span;
-  std::string system;   ///< of a database or broker: "postgresql", "kafka"
+  std::string system;   ///< It names a database or broker: "postgresql", "kafka".
   std::string peer;     ///< the logical name of what it calls
   std::string address;  ///< tells peers apart; private
   Verb verb = Verb::read;
   std::uint32_t table = 0;  ///< a hash of the table, or of the prefix of a cache key
   std::string language;
   bool is_user = false;       ///< from a browser or a load generator, and so no part of the system
-  bool only_creates = false;  ///< a message, which another span sends
+  bool only_creates = false;  ///< It only creates a message, which another span sends.
   bool in_process = false;    ///< a query of an embedded database, and so self time
   ProbeEvidence probe = ProbeEvidence::none;
   /// Tells apart what shares a name: an endpoint with its method and words such as "sha256", or
   /// "exchange:routing-key".
   std::string full_name;
-  std::string group;           ///< of consumers that share the messages; private
+  std::string group;           ///< The consumers of a group share the messages. It is private.
   std::uint32_t resource = 0;  ///< its position among the recording's resources
   Proxy proxy = Proxy::none;
   std::uint32_t upstream = 0;  ///< a hash of the cluster that a gateway forwards to
@@ -88,7 +88,7 @@ struct SpanType {
 struct SpanMeaning {
   SpanType type;
   TracedResource resource;
-  std::uint16_t messages = 1;  ///< in its batch
+  std::uint16_t messages = 1;  ///< The span's batch has this many.
   std::uint32_t replica = 0;   ///< a hash of the pod, container or host; 0 if the span names none
   std::uint32_t instance = 0;  ///< a hash of the process; 0 if the span names none
   std::uint32_t key = 0;       ///< a hash of the cache key, or a partition from 1; 0 if none

@@ -25,7 +25,7 @@ std::size_t rank_at(std::size_t size, double fraction) {
   return std::min(size - 1, static_cast<std::size_t>(fraction * static_cast<double>(size)));
 }
 
-/// Hazen's, which keeps the mean of few samples.
+/// Uses Hazen's definition, which preserves the mean of few samples.
 double smooth_quantile(const Samples& sorted, double fraction) {
   const double position = std::max(0.0, fraction * static_cast<double>(sorted.size()) - 0.5);
   const auto below = static_cast<std::size_t>(position);
@@ -53,8 +53,8 @@ double interpolated(const std::vector<double>& values, const std::set<std::size_
                          : std::max(0.0, share * values[*above]);
 }
 
-/// As few percentiles as give all others within 8 %, p99 within 2 % and the mean within 1 %, of at
-/// least `scale`.
+/// Picks as few percentiles as reproduce all others within 8 %, p99 within 2 % and the mean within
+/// 1 %. Errors are relative to the value, or to `scale` if that is larger.
 std::string percentiles_text(const Samples& sorted, double scale,
                              const std::function<std::string(double)>& text) {
   const std::size_t max_knots = std::clamp<std::size_t>(sorted.size() / 8, 3, 7);

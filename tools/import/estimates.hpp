@@ -14,7 +14,7 @@ namespace faultline::traces {
 struct Sample {
   double value;
   Index trace;
-  float weight = 1;  ///< in a mean or a probability
+  float weight = 1;  ///< It applies to a mean or a probability.
 };
 using Samples = std::vector<Sample>;
 

@@ -10,7 +10,7 @@ namespace faultline::traces {
 /// Laid out for editing, under a comment with its checksum.
 std::string scenario_text(const Json& scenario);
 
-/// Whether scenario_text() wrote this, and nobody has changed it since.
+/// Whether scenario_text() wrote this text, and it is unchanged.
 bool is_unedited_import(const std::string& text);
 
 /// The overlay `existing` (or a new one), with a commented line for each question that `answers`

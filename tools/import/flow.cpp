@@ -14,7 +14,7 @@ constexpr int max_branch_depth = 3;
 constexpr double max_work = 1;              // longer self time is taken for waiting
 constexpr double cache_timeout = 3;         // an application's default
 constexpr double cache_work = 10e-6;        // the least that a simulated cache takes
-constexpr double negligible_share = 0.005;  // of the endpoint's mean latency
+constexpr double negligible_share = 0.005;  // This is a share of the endpoint's mean latency.
 constexpr double max_untraced_error_ratio = 1e-4;
 
 /// A sequence, with the time that has no step yet.
@@ -451,7 +451,7 @@ class FlowWriter {
   const Index endpoint_;
   const Index service_;
   double latency_ = 0;
-  int depth_ = 0;            ///< of branches
+  int depth_ = 0;            ///< It counts the enclosing branches.
   Index missed_ = no_index;  ///< the cache whose on_miss is being written
 };
 

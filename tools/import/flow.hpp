@@ -16,7 +16,7 @@ struct FlowTotals {
   std::map<Index, std::set<Index>> upstreams;
   std::set<std::pair<Index, Index>> calls;  ///< from an endpoint to a target
   std::set<Index> optional;                 ///< components that some request did without
-  std::map<Index, std::set<std::pair<Index, Index>>> retried;  ///< of `calls`, by calling component
+  std::map<Index, std::set<std::pair<Index, Index>>> retried;  ///< It groups `calls` by caller.
   std::size_t folded_calls = 0;
   std::size_t waits = 0;
   std::set<const Target*> failing;  ///< endpoints with errors of their own

@@ -39,13 +39,13 @@ bool is_top_level_domain(std::string_view label) {
                                                 "internal", "local", "lan", "corp", "example"});
 }
 
-/// Its clients connect to every member.
+/// Whether the system's clients connect to every member.
 bool is_clustered_system(const std::string& system) {
   return is_one_of(system, {"cassandra", "mongodb", "elasticsearch", "opensearch", "etcd",
                             "couchbase", "cockroachdb", "memcached"});
 }
 
-/// Of workloads that go by `name`, those that get its requests: with a canary, without idle ones.
+/// Returns the workloads called `name` that get its requests: canaries too, but no idle ones.
 Workloads serving(Workloads candidates, const std::string& name, bool is_declared) {
   prefer(candidates, [](auto* each) { return each->replicas != 0; });
   if (candidates.empty()) return {};
@@ -96,7 +96,7 @@ class Lifetimes {
     requests_.push_back(at);
   }
 
-  /// Those that ran at the median request. Few requests do not show which replaced which.
+  /// Counts those that ran at the median request. Few requests do not show which replaced which.
   std::int64_t at_once() {
     if (requests_.size() < 10 * periods_.size()) return std::ssize(periods_);
     const auto median = requests_.begin() + std::ssize(requests_) / 2;

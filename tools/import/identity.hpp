@@ -30,7 +30,7 @@ struct ReplicaCount {
   bool are_containers = false;
 };
 
-/// By service, of those whose spans say where they ran.
+/// Counts the replicas of each service whose spans say where they ran.
 std::map<std::string, ReplicaCount> count_replicas(const Recording& recording);
 
 class Identities {
@@ -53,7 +53,7 @@ class Identities {
     enum class Kind : std::uint8_t { unnamed, in_cluster, external };
 
     Kind kind = Kind::unnamed;  ///< unnamed: an IP address, localhost or nothing
-    std::string name;           ///< in a cluster: of its Service
+    std::string name;           ///< In a cluster, this is the name of its Service.
     std::string name_space;
     std::string pod;
     std::string port;  ///< with its colon

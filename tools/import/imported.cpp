@@ -115,9 +115,9 @@ class Importer {
     return shapes;
   }
 
-  /// Those that the simulation does not make by itself: not of a callee, a timeout or a full pool.
+  /// Adds the errors that the simulation does not cause through a callee, a timeout or a full pool.
   void add_errors(const Target& endpoint, Json& steps) {
-    Samples refused;  // before any call
+    Samples refused;  // These failed before any call.
     Samples failed;
     Samples success_times;
     Samples refusal_times;

@@ -22,12 +22,12 @@ struct Imported {
   Json resamples;
   std::vector<Question> questions;
   std::vector<TracedEndpoint> endpoints;
-  std::vector<std::string> lost_services;  ///< that the spans have, and the scenario lacks
+  std::vector<std::string> lost_services;  ///< The spans have these, but the scenario does not.
   std::set<std::pair<std::string, std::string>> lost_edges;
   bool has_sidecars = false;
-  std::set<std::string> with_embedded_database;  ///< services
+  std::set<std::string> with_embedded_database;  ///< These are names of services.
   std::vector<std::string> notes;                ///< for the terminal: they may have addresses
-  double rate = 0;                               ///< of all workloads
+  double rate = 0;                               ///< This is the sum over all workloads.
   double check_seconds = 0;                      ///< a run of this length gives steady percentiles
 };
 

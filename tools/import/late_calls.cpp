@@ -18,7 +18,7 @@ constexpr double min_regression_samples = 10;
 struct Overhang {
   Index request;
   double length;
-  double slack;  ///< of the request
+  double slack;  ///< See TracedRequest::slack.
   double resolution;
 
   bool is_covered() const { return length <= slack + resolution + rounding_error; }
@@ -72,7 +72,7 @@ auto find_controls(const Recording& recording) {
   return controls;
 }
 
-/// By the types of the request and of the call; of several calls in one request, the last.
+/// Groups by the types of request and call. Only the last such call of a request counts.
 auto find_overhangs(const Recording& recording) {
   std::map<std::pair<const SpanType*, const SpanType*>, std::vector<Overhang>> sites;
   for (Index i = 0; i < recording.requests.size(); ++i) {

@@ -220,7 +220,7 @@ std::string name_template(std::string_view name, NumberedWords words) {
   std::string result;
   for (const std::string_view word :
        words_in(name.substr(0, name.find_first_of("'=")), " \t\r\n")) {
-    if (is_one_of(in_lower_case(word), {"from", "where", "into", "values"})) break;  // of a query
+    if (is_one_of(in_lower_case(word), {"from", "where", "into", "values"})) break;  // SQL follows.
     if (!result.empty()) result += ' ';
     if (word.starts_with('/') || word.find("://") != std::string_view::npos) {
       result += path_template(word, words);

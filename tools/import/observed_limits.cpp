@@ -137,7 +137,8 @@ ObservedLimits limits_of(ServiceActivity& service, bool sampled) {
   ObservedLimits limits = service.limits;
   limits.pool_timeout = common_duration(service.refused_waits);
   limits.timeout = common_duration(service.abandoned_calls);
-  if (limits.timeout < limits.longest_call / 1.1) limits.timeout.reset();  // of some calls only
+  // A timeout that a longer call outlasted applies to some calls only.
+  if (limits.timeout < limits.longest_call / 1.1) limits.timeout.reset();
   Occupancy lifetimes;
   std::size_t identified = 0;
   for (auto& [key, process] : service.processes) {

@@ -13,7 +13,7 @@ struct ObservedLimits {
   std::int64_t replicas = 1;  ///< processes that were running at once
   bool replicas_known = false;
   std::int64_t peak_requests = 0;       ///< in one process
-  std::int64_t peak_messages = 0;       ///< likewise
+  std::int64_t peak_messages = 0;       ///< This is also per process.
   std::int64_t peak_connections = 0;    ///< from one process to one database
   std::map<Index, std::int64_t> pools;  ///< by database
   std::optional<double> pool_timeout;

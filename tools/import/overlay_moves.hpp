@@ -16,8 +16,8 @@ struct MovedOverlay {
   std::vector<std::string> notes;  ///< on each line that has moved, or may have
 };
 
-/// `text`: of `overlay`. `before`: the scenario that it was written for; null if that is gone.
-/// The lines of a vanished service become comments. Throws BadInput for those that are ambiguous.
+/// `text` is the overlay's. `before` is the scenario that it was written for, or null. The lines of
+/// a vanished service become comments. Throws BadInput for ambiguous lines.
 MovedOverlay move_overlay(const Document& overlay, const std::string& text, const Json& before,
                           const Imported& after);
 

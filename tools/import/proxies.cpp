@@ -75,7 +75,7 @@ SpanType as_gateway(const ProxyHop& hop) {
   const bool shares_name = hop.has_child([&](const SpanType& child) {
     return child.service == type.service && child.proxy == Proxy::none;
   });
-  if (shares_name) return type;  // with its application
+  if (shares_name) return type;  // It shares its application's name.
   type.language = "envoy";
   const bool times_upstream = hop.has_child([&](const SpanType& child) {
     return child.role == Role::client && child.upstream == type.upstream;

@@ -88,7 +88,7 @@ void normalise_weights(Recording& recording) {
   }
   if (all.count > 0) recording.weight = all.sum / all.count;
   std::set<std::string> unknown;
-  double weight = 1;  // of the request that entered the system
+  double weight = 1;  // This is the weight of the request that entered the system.
   for (TracedRequest& request : recording.requests) {
     if (recording.weight && request.origin != Origin::call) {
       const auto known = by_type.find(request.type);
@@ -143,7 +143,7 @@ bool is_named_like_call(std::string_view name) {
 /// Adds the requests of one trace. It uses no recursion, since a trace may be of any depth.
 class TraceWalker {
  public:
-  /// `spans`: in order of their ids, and of one id the receiving side first.
+  /// `spans` are sorted by id. If two share an id, the receiving side comes first.
   TraceWalker(std::vector<CompactSpan> spans, const Overview& overview, Recording& recording,
               LeftOut& left_out, std::set<SpanType>& types)
       : spans_(std::move(spans)),
@@ -158,7 +158,7 @@ class TraceWalker {
     const std::size_t first = recording_.requests.size();
     link_spans();
     std::size_t visited = 0;
-    float weight = 0;  // of the outermost span that has one
+    float weight = 0;  // It comes from the outermost span that has one.
     for (; !pending_.empty(); ++visited) {
       const auto [span, context] = pending_.front();
       pending_.pop_front();
@@ -187,7 +187,7 @@ class TraceWalker {
     Index parent = no_index;
     Index sidecar = no_index;  ///< between the parent and the span
     Index request = no_index;
-    Index call = no_index;  ///< of that request
+    Index call = no_index;  ///< This is an index into the calls of that request.
     Index poll = no_index;
     const SpanType* producer = nullptr;
     bool at_user = false;
@@ -243,7 +243,8 @@ class TraceWalker {
       return;
     }
     recording_.services.insert(type.service);
-    if (!span.timed() && child_of(index, Role::server) != no_index) return;  // which has the edge
+    // The server span below it records the edge.
+    if (!span.timed() && child_of(index, Role::server) != no_index) return;
     below.service = type.service;
     if (above.service.empty()) return;
     if (begins_request && above.request != no_index &&
@@ -597,7 +598,7 @@ void SpanCollector::merge(CompactSpan& span, const CompactSpan& part) {
 
 /// The spans of the first trace, each whole and once.
 std::vector<CompactSpan> SpanCollector::take_trace() {
-  constexpr std::size_t max_twins = 16;  // that a part is compared with
+  constexpr std::size_t max_twins = 16;  // A part is compared with at most this many spans.
   std::vector<CompactSpan> trace{spans_.front()};
   for (spans_.pop_front(); !spans_.empty(); spans_.pop_front()) {
     CompactSpan span = spans_.front();

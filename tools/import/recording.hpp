@@ -24,7 +24,7 @@ struct TracedCall {
   Index callee = no_index;  ///< the request that answered it
   Index target = no_index;  ///< see system_map.hpp
   std::uint32_t key = 0;
-  std::uint16_t messages = 1;  ///< that it publishes
+  std::uint16_t messages = 1;  ///< The call publishes this many.
   bool failed = false;
   bool answered = false;  ///< see SpanMeaning
 
@@ -35,21 +35,21 @@ struct TracedRequest {
   enum class Origin : std::uint8_t { user, job, call, message };
 
   const SpanType* type = nullptr;
-  const SpanType* producer = nullptr;  ///< of its message, if that was traced
+  const SpanType* producer = nullptr;  ///< It is set if the message's producer was traced.
   double start = 0;
   double duration = 0;
-  double resolution = 0;            ///< of its clock: Node's spans start on whole milliseconds
+  double resolution = 0;            ///< Clocks differ: Node's spans start on whole milliseconds.
   std::optional<float> round_trip;  ///< to a user whose own span was traced
   Index trace = 0;
   Index target = no_index;
   std::uint32_t instance = 0;
-  std::uint32_t partition = 0;  ///< of its message, from 1
+  std::uint32_t partition = 0;  ///< It numbers the message's partition from 1.
   float weight = 0;  ///< the real requests that it stands for, over the recording's `weight`
-  float slack = 0;   ///< by which the span that waited for it was longer; 0 if there is none
-  std::uint16_t messages = 1;  ///< in its batch
+  float slack = 0;   ///< The span that waited for it was this much longer, or else 0.
+  std::uint16_t messages = 1;  ///< The request's batch has this many.
   Origin origin = Origin::user;
   bool failed = false;
-  bool busy = false;              ///< of the recording under load
+  bool busy = false;              ///< It belongs to the recording under load.
   std::vector<TracedCall> calls;  ///< in order of their start
 };
 
@@ -68,7 +68,7 @@ struct Irregularities {
 struct Recording {
   std::deque<TracedRequest> requests;
   Index traces = 0;
-  Index busy_traces = 0;           ///< among them
+  Index busy_traces = 0;           ///< This many of the traces are from the recording under load.
   std::optional<double> weight;    ///< requests for each one traced, if the sampler says
   bool weight_is_partial = false;  ///< some endpoints have no sampling rate
   Irregularities irregular;
@@ -78,11 +78,11 @@ struct Recording {
   std::set<std::string> services;
   std::set<std::pair<std::string, std::string>> edges;
   bool has_sidecars = false;
-  std::set<std::string> with_embedded_database;  ///< services
+  std::set<std::string> with_embedded_database;  ///< These are names of services.
   std::vector<std::string> notes;
 };
 
-/// What is kept of a span.
+/// The fields of a span that the importer keeps.
 struct CompactSpan {
   std::uint64_t trace, id, parent, link;
   const SpanType* type;
@@ -96,15 +96,15 @@ struct CompactSpan {
   bool timed() const { return has_start && has_duration; }
 };
 
-/// `trace`: in order of the ids, and of one id the receiving side first. Zipkin gives both sides of
-/// a call one id; its children belong to the server.
+/// `trace` is sorted by id, with the receiving side first. Zipkin gives both sides of a call one
+/// id, and its children belong to the server.
 Index parent_of(const CompactSpan& span, const std::vector<CompactSpan>& trace);
 
 /// Collects spans in any order. It owns their types, and so must outlive the recording.
 class SpanCollector {
  public:
   void add(const RawSpan& span, Index file, bool busy);
-  /// Releases the spans.
+  /// Builds the recording, and releases the spans.
   Recording finish();
 
  private:

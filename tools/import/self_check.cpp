@@ -19,7 +19,7 @@ constexpr double negligible_error_ratio = 0.002;
 constexpr double negligible_lag = 1;  // above poll intervals and the skew of clocks
 constexpr double min_requests_for_tail = 200;
 constexpr double min_requests_for_mean = 30;
-/// Of a count in the simulation. A check has hundreds, so chance must fail hardly any.
+/// A simulated count may be this many standard errors off, so that hundreds rarely fail by chance.
 constexpr double standard_errors = 4;
 
 double or_zero(double value) { return std::isnan(value) ? 0 : value; }
@@ -115,7 +115,7 @@ class TraceComparison {
     expected.slack += simulated * (std::sqrt(variance / traced) + 0.5 * calls.mean / (traced + 1));
   }
 
-  /// The messages of untraced producers; of all topics if `topic` is empty.
+  /// Counts the messages of untraced producers. An empty `topic` means all topics.
   double produced(const std::string& broker, const std::string& topic) const {
     double count = 0;
     for (const auto& [name, workload] : scenario_.at("workloads").items()) {

@@ -19,7 +19,7 @@ struct SelfCheck {
   std::size_t uncertain = 0;  ///< percentiles that differ, but by no more than few requests allow
 };
 
-/// `result`: of a run without a warm-up or faults, with its "as_run".
+/// `result` comes from a run without a warm-up or faults, and includes "as_run".
 SelfCheck compare_with_traces(const Imported& imported, const Json& result);
 
 }  // namespace faultline::traces

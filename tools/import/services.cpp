@@ -377,7 +377,7 @@ class ServiceWriter {
   void add_topics(bool is_log) {
     std::int64_t seen = 0;
     Json topics = Json::array();
-    Json partitions = Json::object();  // of the topics whose spans show them all
+    Json partitions = Json::object();  // It has the topics whose spans show all.
     for (const Target& target : map_.targets) {
       if (target.component != index_) continue;
       topics.push_back(target.name);
@@ -402,13 +402,13 @@ class ServiceWriter {
   std::set<std::string> guessed_matches_;
   std::int64_t consumers_ = 0;  ///< in the largest group
 
-  // Of the service that is being written.
+  // These members describe the service that is being written.
   Index index_ = no_index;
   std::string name_;
   ObservedLimits limits_;
   DeployedService deployed_;
   std::int64_t nodes_ = 1;
-  std::int64_t processes_ = 1;  ///< of a replica
+  std::int64_t processes_ = 1;  ///< Each replica has this many.
   double cores_ = 1;
 };
 

@@ -15,7 +15,7 @@ struct ServiceFacts {
   const std::map<Index, ObservedLimits>& limits;
   const Deployments& deployments;
   double sampling_weight;  ///< real requests for each one traced
-  double seconds;          ///< of the recording
+  double seconds;          ///< This is the length of the recording.
   double busy_speedup;
 };
 

@@ -12,7 +12,7 @@ namespace faultline::traces {
 /// One way, in the imported scenario. Traced times include the real network.
 inline constexpr double network_latency = 10e-6;
 
-/// Of the difference of two times that were rounded to microseconds.
+/// The difference of two times that were rounded to microseconds may be off by this much.
 inline constexpr double rounding_error = 2e-6;
 
 struct Block {
@@ -24,7 +24,7 @@ struct Block {
   double end = 0;
   double simulated = 0;  ///< the time that its steps will take, with waits for pools
   double transit = 0;    ///< on the network, or in calls that get no step
-  double own = 0;        ///< of a sequence: self time; of a call: the time at its target
+  double own = 0;        ///< This is a sequence's self time, or a call's time at its target.
   /// A transaction has one sequence, and so has a read of a cache that missed.
   std::vector<Block> items{};
   Index target = no_index;
@@ -32,11 +32,11 @@ struct Block {
   std::uint32_t key = 0;
   std::uint32_t concurrency = 1;
   std::uint16_t attempts = 1;
-  std::uint16_t messages = 1;  ///< that it publishes at once
+  std::uint16_t messages = 1;  ///< The call publishes this many at once.
   Kind kind = Kind::call;
   bool gave_up = false;  ///< its last attempt failed, whatever became of the request
   bool background = false;
-  bool failed = false;  ///< and the request succeeded all the same
+  bool failed = false;  ///< The call failed, but the request succeeded.
 
   /// A block that is no loop is one iteration.
   std::span<const Block> iterations() const {
@@ -48,7 +48,7 @@ struct Block {
 bool is_retry(const TracedCall& last, const TracedCall& next, const TracedRequest& request,
               const SystemMap& map);
 
-/// A sequence.
+/// Returns the request as a block of the kind sequence.
 Block shape_of(const TracedRequest& request, const Recording& recording, const SystemMap& map);
 
 /// Calls `visit` for each call and transaction in `block`.

@@ -46,7 +46,7 @@ void Subscriptions::find_routed_exchanges(const Recording& recording) {
     if (source.role != Role::producer) seen[source.name].add(source);
     consumed[{source.name, request.type->service, request.type->group}].add(source);
   }
-  constexpr double min_missed = 3;  // chance hides as many in one recording of twenty
+  constexpr double min_missed = 3;  // Chance hides this many in one recording of twenty.
   for (const auto& [consumer, got] : consumed) {
     const std::string& exchange = std::get<0>(consumer);
     double missed = 0;

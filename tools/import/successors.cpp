@@ -194,7 +194,7 @@ class SuccessorFinder {
     return names;
   }
 
-  /// Also of a broker or an untraced service.
+  /// The store may also be a broker or an untraced service.
   std::string of_store(const std::string& name) const {
     const NameSet numbered = namesakes(after_, name);
     const bool same_names = numbered == namesakes(before_, name);

@@ -19,11 +19,11 @@ namespace faultline::traces {
 namespace {
 
 constexpr std::size_t max_endpoints = 120;
-constexpr std::size_t max_topics_or_tables = 40;   // of a broker or store
-constexpr std::size_t endpoints_always_kept = 10;  // of a service
-constexpr double rare_endpoint_share = 0.005;      // of its requests, and of their time
-constexpr std::size_t max_peers = 10;              // of one caller and system
-constexpr std::size_t max_full_names = 12;         // of one endpoint; more of them are ids
+constexpr std::size_t max_topics_or_tables = 40;   // This limit applies to each broker or store.
+constexpr std::size_t endpoints_always_kept = 10;  // This applies to each service.
+constexpr double rare_endpoint_share = 0.005;      // It applies to both requests and time.
+constexpr std::size_t max_peers = 10;              // This limit applies to each caller and system.
+constexpr std::size_t max_full_names = 12;         // If an endpoint has more, they are ids.
 
 bool is_reserved_endpoint(const std::string& name) {
   for (int kind = 0; !is_custom(static_cast<OperationKind>(kind)); ++kind) {

@@ -13,10 +13,10 @@ struct Component {
 
   Kind kind = Kind::service;
   std::string name;     ///< unique
-  std::string system;   ///< of a service: its language
-  std::string address;  ///< private; of a service: its name in the traces
+  std::string system;   ///< For a service, this is its language.
+  std::string address;  ///< It is private. For a service, this is its name in the traces.
   DeploymentMatch deployment{};
-  ReplicaCount traced{};  ///< of a store: the members that were called
+  ReplicaCount traced{};  ///< For a store, this counts the members that were called.
 
   bool has_endpoints() const { return kind == Kind::service || kind == Kind::peer; }
 };
@@ -26,12 +26,12 @@ struct Target {
   Index component = no_index;
   std::string name;
   Verb verb = Verb::read;
-  Index topic = no_index;       ///< that an endpoint consumes
+  Index topic = no_index;       ///< The endpoint consumes this topic.
   bool from_path = false;       ///< its name comes from URLs or spans, and is no declared route
-  std::vector<Index> requests;  ///< to an endpoint, without those under load
-  std::vector<double> partitions{};  ///< of a topic: the spans that name each
-  /// Of a consumer: the topic's messages for each of its requests. Above 1 if it takes batches, or
-  /// shares its group with another service.
+  std::vector<Index> requests;  ///< They exclude the requests under load.
+  std::vector<double> partitions{};  ///< It counts a topic's spans by partition.
+  /// A consumer takes this many messages of the topic for each of its requests. It is above 1 if
+  /// the consumer takes batches, or shares its group with another service.
   double batch = 1;
 
   /// The share of messages with one key that makes the hottest partition as hot as traced.
@@ -41,11 +41,11 @@ struct Target {
 struct SystemMap {
   std::vector<Component> components;
   std::vector<Target> targets;
-  std::set<std::string> names;  ///< that are taken
+  std::set<std::string> names;  ///< These names are taken.
   std::vector<std::string> notes;
   std::size_t folded_endpoints = 0;
   std::size_t folded_messages = 0;
-  std::size_t cyclic_calls = 0;  ///< which are left without a target
+  std::size_t cyclic_calls = 0;  ///< These calls are left without a target.
 
   const Component& component_of(Index target) const {
     return components[targets[target].component];

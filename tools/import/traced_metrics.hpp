@@ -20,7 +20,7 @@ struct CallCount {
 struct TracedConsumer {
   std::string broker;
   std::string topic;
-  double share = 1;             ///< of the topic's traced messages that it processed
+  double share = 1;             ///< It processed this share of the topic's traced messages.
   std::optional<double> delay;  ///< the median from a publish to the end of its processing
 };
 
@@ -28,9 +28,9 @@ struct TracedEndpoint {
   std::string service;
   std::string name;
   std::size_t requests = 0;
-  double errors = 0;                         ///< among them, had all been sampled at one rate
-  double batch = 1;                          ///< messages in a request
-  std::vector<double> latencies{};           ///< of the successful requests, ascending
+  double errors = 0;                ///< This count is corrected for unequal sampling rates.
+  double batch = 1;                 ///< messages in a request
+  std::vector<double> latencies{};  ///< They are sorted, and cover successful requests.
   std::map<std::string, CallCount> calls{};  ///< by service, store or broker
   std::map<std::pair<std::string, std::string>, CallCount> publishes{};  ///< by broker and topic
   std::optional<TracedConsumer> consumer{};

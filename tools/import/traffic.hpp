@@ -21,7 +21,7 @@ struct Inflow {
 
 struct Traffic {
   std::vector<Inflow> inflows;  ///< users before others, and then the largest first
-  /// The length of the recording, without its long pauses; assumed if it has few traces.
+  /// The length of the recording without its long pauses. It is assumed if there are few traces.
   double seconds = 1;
   double busy_speedup = 0;  ///< the goodput of the recording under load, over this one's
   std::vector<std::string> notes;

@@ -19,7 +19,7 @@ constexpr std::ptrdiff_t max_searched_requests = 100;
 
 struct SelfTime {
   double total = 0;
-  double from = 0;  ///< of its longest stretch
+  double from = 0;  ///< The longest period of self time begins here.
   double to = 0;
 };
 
@@ -49,7 +49,7 @@ bool may_all_be_work(const Component& service, const std::vector<const TracedReq
   return seconds * rate < service.deployment.settings.cpu_limit.value_or(usual_cores);
 }
 
-/// Whether it is of nginx or HAProxy, and has no client span that times the upstream.
+/// Whether the service is nginx or HAProxy, and has no client span that times the upstream.
 bool hides_upstream(const Target& endpoint, const Component& service, const Recording& recording) {
   if (service.kind != Component::Kind::service || !is_one_of(service.system, {"", "c", "cpp"}))
     return false;

@@ -47,7 +47,7 @@ enum class Wait { sleep, sync, until, ask, call, forward };
 class ScriptNode;
 /// The node whose code runs. Null during a crash, so that a `finally` block has no effect.
 ScriptNode* running = nullptr;
-/// The same, or the node whose invariants are checked, which may only read its clock.
+/// The running node, or the node whose invariants are checked, which may only read its clock.
 const Context* clock_owner = nullptr;
 bool has_data = false;  ///< whether any node has stored a client's value
 int writes_without_data = 0;
@@ -264,7 +264,7 @@ class ScriptNode final : public ModelNode<ScriptNode>, public Invariants {
       const std::size_t need = needs_all ? py::len(order[2]) : order[5].cast<std::size_t>();
       const Time deadline = context_.elapsed() + span;
       co_await replies.until(need, span);
-      while (needs_all && replies.size() < need && context_.elapsed() < deadline)  // refusals
+      while (needs_all && replies.size() < need && context_.elapsed() < deadline)  // Some refused.
         co_await replies.until(replies.accepted() + 1, deadline - context_.elapsed());
       py::dict by_node;
       for (const auto& [from, reply] : replies) {
@@ -433,7 +433,7 @@ class ScriptNode final : public ModelNode<ScriptNode>, public Invariants {
   DataKind kind_{script_.attr("data_kind").cast<std::uint8_t>()};
   bool compares_ = script_.attr("operations").contains("compare_and_set");
   bool has_invariants_ = py::len(script_.attr("invariants")) > 0;
-  mutable bool has_run_ = false;  ///< since the invariants were checked
+  mutable bool has_run_ = false;  ///< Whether it ran since the invariants were checked.
   py::object object_, handlers_, serve_, leads_, term_;
   std::list<Condition*> conditions_;  ///< dangle after a crash, which destroys the node too
   bool is_leader_ = false;

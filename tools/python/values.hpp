@@ -47,7 +47,7 @@ struct ClientWrite {
   Time arrived{};
   Time acknowledged = never;
 };
-/// By value. A process performs one run.
+/// It is keyed by the written value. A process performs only one run.
 inline FlatMap<Value, ClientWrite> client_writes;
 
 struct Copier {

@@ -12,8 +12,7 @@ namespace faultline {
 /// The size of history up to which CheckOptions::effort applies as given.
 inline constexpr std::size_t operations_per_budget = 500'000;
 
-/// `options` for a history of `operations`: above operations_per_budget, the effort grows in
-/// proportion.
+/// Returns `options` with an effort that grows in proportion above operations_per_budget.
 inline CheckOptions with_linear_budget(CheckOptions options, std::size_t operations) {
   if (operations <= operations_per_budget) return options;
   std::uint64_t steps = 0;

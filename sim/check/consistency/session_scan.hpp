@@ -22,7 +22,7 @@ namespace faultline {
 
 class SessionScan {
  public:
-  /// `telling`: see Precedence::of_causes; null for PRAM. All arguments must outlive this.
+  /// Precedence::of_causes() explains `telling`, null for PRAM. All arguments must outlive this.
   SessionScan(const Traces& traces, const std::vector<StepId>* telling, Effort& effort);
 
   /// The length of the shortest prefix of a chain that no order explains; 0 if there is none. If
@@ -68,12 +68,12 @@ class SessionScan {
   std::uint32_t chain_ = 0;
   std::vector<Links> links_;                            ///< by step
   std::vector<std::uint32_t> deadlines_;                ///< by step
-  std::vector<StepId> reached_;                         ///< the steps that have one
+  std::vector<StepId> reached_;                         ///< These steps have a deadline.
   std::vector<std::pair<StepId, std::uint32_t>> work_;  ///< deadlines to apply
-  std::vector<std::pair<StepId, StepId>> back_edges_;   ///< against the order of invocation
+  std::vector<std::pair<StepId, StepId>> back_edges_;   ///< These oppose the order of invocation.
   std::vector<KeyReads> keys_;
   std::vector<std::uint32_t> used_keys_;
-  std::vector<std::size_t> edges_;  ///< by length of a prefix: the edges that it demands
+  std::vector<std::size_t> edges_;  ///< Counts the edges that each length of prefix requires.
 };
 
 }  // namespace faultline

@@ -32,7 +32,7 @@ class IndependentKeys {
  private:
   ArgumentOf argument_of_;
   bool present_ = false;
-  std::size_t decided_in_ = 0;  ///< a line
+  std::size_t decided_in_ = 0;  ///< This is a line number.
 };
 
 }  // namespace faultline

@@ -1,5 +1,5 @@
-// The history of a run while it is recorded and measured. Up to `exact_operations` operations it
-// lies in memory; of a large run all but the latest operations lie in a temporary file.
+// The history of a run while it is recorded and measured. Up to `exact_operations` operations it is
+// kept in memory. A larger run keeps all but its latest operations in a temporary file.
 #pragma once
 
 #include <cstddef>
@@ -22,15 +22,14 @@ class RunHistory {
 
  public:
   explicit RunHistory(std::size_t exact_operations = max_run_operations);
-  /// A copy of `history`.
   explicit RunHistory(const History& history, std::size_t exact_operations = max_run_operations);
 
   /// In order of invocation. Indexing a const history gives a copy: keep no pointer to it.
   SpillVector<Operation> operations;
   std::vector<std::string>& workloads = memory_.workloads;
   std::vector<std::string>& regions = memory_.regions;
-  /// The last of `workloads` are no scenario's: each has the requests that services with endpoints
-  /// have sent to one store on behalf of one workload (sim/model/store_log.hpp).
+  /// The last `workloads` are not the scenario's. Each holds the requests that services with
+  /// endpoints sent to one store on behalf of one workload (sim/model/store_log.hpp).
   struct Derived {
     std::uint32_t store = 0;                ///< its position among the services
     std::optional<std::uint16_t> origin{};  ///< none: they were sent for a consumer

@@ -28,7 +28,7 @@ Cyclic find_cyclic(const TransactionHistory& history, const IsolationOptions& op
   for (const Transaction& each : history.transactions) {
     doubtful.push_back(each.outcome == Outcome::unknown);
   }
-  // The searches on which a verdict depends get more in a large history.
+  // In a large history, the searches that decide a verdict get a higher bound.
   const std::uint64_t deciding_bound =
       options.search_bound * (1 + history.transactions.size() / transactions_per_bound);
   const CycleReport report =

@@ -8,7 +8,7 @@
 
 namespace faultline::isolation {
 
-/// What dependencies show, beyond what single reads do.
+/// The anomalies that dependencies reveal and single reads do not.
 struct Cyclic {
   AnomalySet found;
   bool skew_bound_reached = false;      ///< perhaps there are cycles with one anti-dependency
@@ -19,7 +19,7 @@ struct Cyclic {
   AnomalySet possible() const;
 };
 
-/// Adds them to `findings`.
+/// Adds the anomalies that it finds to `findings`.
 Cyclic find_cyclic(const TransactionHistory& history, const IsolationOptions& options,
                    const Observations& observations, const DependencyGraph& graph,
                    Findings& findings);

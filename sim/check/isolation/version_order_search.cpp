@@ -18,7 +18,7 @@ bool by_versions(const Succession& a, const Succession& b) {
   return std::tie(a.earlier, a.later) < std::tie(b.earlier, b.later);
 }
 
-/// For one level.
+/// Searches the version orders for one isolation level.
 class VersionOrderSearch {
  public:
   VersionOrderSearch(const TransactionHistory& history, const IsolationOptions& options,
@@ -31,7 +31,7 @@ class VersionOrderSearch {
     options_.witnesses = 1;
   }
 
-  /// Under the successions that are proven or assumed so far.
+  /// Searches under the successions that are proven or assumed so far.
   Verdict search() {
     Succession open{};
     if (const std::optional<Verdict> verdict = try_one_order(open)) return *verdict;
@@ -50,19 +50,19 @@ class VersionOrderSearch {
     return verdict;
   }
 
-  /// If valid: the anomalies under the order that was found.
+  /// After a valid verdict, returns the anomalies under the order that was found.
   AnomalySet remaining() const { return remaining_; }
-  /// If invalid: what ended the branches.
+  /// After an invalid verdict, returns the anomalies that ended the branches.
   const std::map<Anomaly, FoundAnomaly>& refutations() const { return refutation_.anomalies; }
 
  private:
   struct Refutation {
-    std::set<std::size_t> assumptions;  ///< that it may rest on: positions in assumed_
+    std::set<std::size_t> assumptions;  ///< It may depend on these positions in assumed_.
     std::map<Anomaly, FoundAnomaly> anomalies;
   };
   struct Outcome {
     AnomalySet possible;
-    std::optional<FoundAnomaly> violation;  ///< of the level
+    std::optional<FoundAnomaly> violation;
   };
 
   Outcome examine(const DependencyGraph& graph) const {
@@ -132,8 +132,8 @@ class VersionOrderSearch {
     return std::nullopt;
   }
 
-  /// Of the neighbours in a total order that could be swapped, those that matter most to `witness`.
-  /// Null if this order is the only one.
+  /// Returns the swappable neighbours in a total order that matter most to `witness`, or null if
+  /// this order is the only one.
   const Succession* most_involved(const std::vector<Succession>& total,
                                   const AnomalyWitness& witness) const {
     const Succession* best = nullptr;
@@ -159,7 +159,7 @@ class VersionOrderSearch {
   /// Higher if reversing the succession is more likely to remove the anomaly.
   int involvement(const Succession& succession, const AnomalyWitness& witness) const {
     if (!may_rest_on(witness, succession)) return 0;
-    // Of a fractured read: the write that the reader has missed.
+    // In a fractured read, the write that the reader missed matters most.
     const bool missed =
         observations_.index.writer(succession.later) == witness.transactions.front() &&
         !has_read(witness.transactions.back(), succession.later);
@@ -190,10 +190,10 @@ class VersionOrderSearch {
   IsolationOptions options_;
   Observations& observations_;
   IsolationLevel level_;
-  std::uint64_t effort_;  ///< that is left
+  std::uint64_t effort_;  ///< The search may still spend this much.
   AnomalySet remaining_;
   std::vector<Succession> assumed_;
-  Refutation refutation_;  ///< of the branch that has just ended
+  Refutation refutation_;  ///< It refutes the branch that has just ended.
 };
 
 void accept_levels_without(AnomalySet anomalies, IsolationResult& result) {

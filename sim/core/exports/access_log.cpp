@@ -23,7 +23,7 @@ struct LoggedRequest {
   std::string_view request;  ///< "GET /a HTTP/1.1"
   std::string_view status;
   std::string_view bytes;
-  std::string_view timers;  ///< of HAProxy
+  std::string_view timers;  ///< Only HAProxy logs them.
 
   bool is_tcp() const { return std::ranges::count(timers, '/') == 2; }
 };

@@ -114,7 +114,7 @@ std::optional<BucketShape> shape_with_mean(const std::vector<BucketCounts>& hist
   const auto mean_with = [&](BucketShape shape) {
     return histogram_distribution(histograms, shape).mean();
   };
-  // The mean is linear in both.
+  // The mean is linear in `position` and in `overflow`.
   const double uniform = mean_with({});
   const double per_overflow = mean_with({0.5, 2}) - uniform;
   if (mean > uniform && per_overflow > 0)
@@ -145,7 +145,7 @@ std::optional<double> percentile_named(std::string_view name) {
 }
 
 Distribution percentile_distribution(const PercentileValues& percentiles) {
-  constexpr double max_step = 0.1;  // of the score, within which values are drawn uniformly
+  constexpr double max_step = 0.1;  // Values are uniform within such a step of the score.
   constexpr double lowest_score = -4;
   check_percentiles(percentiles);
   std::vector<Knot> knots = knots_of(percentiles);

@@ -22,8 +22,8 @@ BucketCounts without_accumulation(BucketCounts buckets);
 
 /// Where the values lie within their buckets.
 struct BucketShape {
-  double position = 0.5;  ///< of their mean, from 0 at the lower bound to 1 at the upper
-  double overflow = 1;    ///< of the bucket +Inf, as a multiple of the highest finite bound
+  double position = 0.5;  ///< The mean lies here: 0 is the lower bound, and 1 the upper.
+  double overflow = 1;    ///< The bucket +Inf lies at this multiple of the last finite bound.
 };
 
 /// The values of all `histograms`, whose first bucket begins at 0. With the default shape, the

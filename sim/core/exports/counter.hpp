@@ -9,7 +9,7 @@ namespace faultline {
 
 class CounterIncreases {
  public:
-  /// Since the series' last sample; 0 for its first. A counter that fell has restarted from 0.
+  /// Returns the increase since the last sample, or 0 at first. A counter that fell restarted at 0.
   double next(const std::string& series, double value) {
     double& last = last_.try_emplace(series, value).first->second;
     if (value < last) ++resets_;

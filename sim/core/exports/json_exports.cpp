@@ -14,7 +14,7 @@ namespace {
 
 using ExportJson = nlohmann::json;
 
-/// Discarded if the text is not JSON.
+/// Returns a discarded value if the text is not JSON.
 ExportJson parse_export(std::string_view text) {
   return ExportJson::parse(text.begin(), text.end(), nullptr, false);
 }
@@ -47,7 +47,7 @@ class JsonLines {
   Transcript finish() { return writer_.finish(k6_ ? "read as JSON of k6" : "read as JSON Lines"); }
 
  private:
-  /// With the columns of k6's CSV.
+  /// Adds a row with the columns of k6's CSV.
   void add_k6_sample(const ExportJson& sample) {
     const ExportJson& data = member_of(sample, "data");
     writer_.set("metric_name", cell_text(member_of(sample, "metric")));
@@ -87,7 +87,7 @@ class JsonLines {
   }
 
   TranscriptWriter writer_;
-  std::map<std::string, std::string> paths_;  ///< of the field that has each name
+  std::map<std::string, std::string> paths_;  ///< Maps each name to the path of its field.
   bool k6_ = false;
 };
 
@@ -134,7 +134,7 @@ Transcript transcribe_cloudwatch_statistics(const ExportJson& response) {
 /// get-metric-data: a column for each metric, named by its label.
 Transcript transcribe_cloudwatch_data(const ExportJson& results) {
   std::map<std::string, std::map<std::string, std::string>> by_time;
-  std::map<std::string, std::string> ids;  // of the metric that has each label
+  std::map<std::string, std::string> ids;  // Maps each label to the ID of its metric.
   bool partial = false;
   for (const ExportJson& result : results) {
     const ExportJson& times = member_of(result, "Timestamps");

@@ -202,7 +202,7 @@ class SummaryReader {
     column_ = "value";
   }
 
-  /// From the series _sum and _count of one scrape.
+  /// Computes the mean from the series _sum and _count of one scrape.
   void find_mean(const std::string& metric) {
     const std::size_t names = *table_.column(metric_name_column);
     const auto values = table_.column("value");
@@ -218,7 +218,7 @@ class SummaryReader {
       mean_ = column_quantity(fmt::format("{}", sum / count), unit_, plain_unit_);
   }
 
-  /// Also of a series: http_request_duration_seconds_bucket{le="0.1"}.
+  /// The heading may also be a series: http_request_duration_seconds_bucket{le="0.1"}.
   void take_unit_of(std::string_view heading) {
     heading = heading.substr(0, std::min(heading.find('{'), heading.find("_bucket")));
     if (plain_unit_.empty()) plain_unit_ = split_heading(heading, unit_).unit;

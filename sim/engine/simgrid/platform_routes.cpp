@@ -31,7 +31,7 @@ void load_platform_xml(sg::Engine& engine, const PlatformXml& xml) {
   const std::string copy = "/proc/self/fd/" + std::to_string(::fileno(file.get()));
   try {
     engine.load_platform(copy);
-    engine.seal_platform();  // routes are asked for before the engine runs
+    engine.seal_platform();  // Routes are needed before the engine runs.
   } catch (const std::bad_alloc&) {
     throw;
   } catch (const std::exception& error) {
@@ -46,7 +46,7 @@ std::optional<FoundRoute> find_route(const sg::Host& from, const sg::Host& to) {
   FoundRoute route;
   try {
     from.route_to(&to, route.links, &route.latency);
-  } catch (const std::logic_error&) {  // how Floyd, Dijkstra and star zones say that there is none
+  } catch (const std::logic_error&) {  // Floyd, Dijkstra and star zones throw if there is no route.
     return std::nullopt;
   }
   if (route.links.empty() && route.latency <= 0) return std::nullopt;
@@ -72,7 +72,7 @@ PlatformRoutes::PlatformRoutes(sg::Engine& engine, EventQueue& queue, const Topo
   find_hosts(topology);
   const LinksByName links(engine);
   for (PlatformProfile& profile : xml.profiles) {
-    if (!is_of_link(profile.kind)) continue;  // those of hosts are faults of the scenario
+    if (!is_of_link(profile.kind)) continue;  // The profiles of hosts become faults.
     std::vector<Link*> ways;
     for (sg::Link* way : links.named(profile.resource)) ways.push_back(&link_of(way));
     playbacks_.push_back({std::move(profile), std::move(ways)});

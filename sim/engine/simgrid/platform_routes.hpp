@@ -42,13 +42,13 @@ class LinksByName {
 
 class PlatformRoutes {
  public:
-  /// Loads the topology's platform file. Throws std::invalid_argument if that has not all hosts.
+  /// Loads the topology's platform file. Throws std::invalid_argument if it lacks a host.
   PlatformRoutes(simgrid::s4u::Engine& engine, EventQueue& queue, const Topology& topology);
   PlatformRoutes(const PlatformRoutes&) = delete;
   PlatformRoutes& operator=(const PlatformRoutes&) = delete;
 
   simgrid::s4u::Host* host(HostId id) const { return hosts_[index_of(id)]; }
-  /// The reference stays valid; what it says holds for this instant.
+  /// The reference stays valid, but its values hold only for this instant.
   const PlatformRoute& between(HostId from, HostId to);
 
  private:
@@ -67,7 +67,7 @@ class PlatformRoutes {
     PlatformProfile profile;
     std::vector<Link*> links;
     std::size_t next = 0;
-    Duration offset{0};  ///< of the current repetition
+    Duration offset{0};  ///< The current repetition began at this time.
   };
 
   void find_hosts(const Topology& topology);
@@ -82,9 +82,9 @@ class PlatformRoutes {
   EventQueue& queue_;
   const PathSettings& within_;
   std::vector<simgrid::s4u::Host*> hosts_;  ///< by host of the topology
-  std::deque<Link> links_;                  ///< by number, as far as used
+  std::deque<Link> links_;                  ///< It is indexed by number, and grows on demand.
   std::unordered_map<const simgrid::s4u::Link*, std::size_t> numbers_;
-  std::unordered_map<std::uint64_t, Route> routes_;  ///< by pair of hosts, as far as used
+  std::unordered_map<std::uint64_t, Route> routes_;  ///< It caches the routes by pair of hosts.
   std::vector<Playback> playbacks_;
   std::uint64_t version_ = 1;  ///< grows whenever a link changes
 };

@@ -20,13 +20,13 @@ namespace {
 /// small run in which all is down has far fewer than its reruns.
 constexpr double max_reruns = 3;
 constexpr double min_budget = 300'000;
-/// Shares of the harm that are left without a suspect. Any fault can shift a random timeout, so
-/// what lies between them proves little.
+/// These bound the share of the harm that remains without a possible cause. Any fault can shift a
+/// random timeout, so a share between them proves little.
 constexpr double gone_below = 0.35;
 constexpr double unchanged_from = 0.8;
-/// If one suspect leaves less than this, the others have no part of their own.
+/// If removing one cause leaves less than this share, the others do not contribute.
 constexpr double negligible = 0.1;
-/// But one that adds this many seconds to an outage has done more than shift a timeout.
+/// A cause that adds this many seconds to an outage has done more than shift a timeout.
 constexpr double min_prolongation = 15;
 
 /// What a rerun leaves out.
@@ -99,14 +99,14 @@ class Experiments {
     for (const Episode& each : episodes) probes_.push_back(HarmProbe::of_episode(run, each));
   }
 
-  /// Leaves out one suspect after the other, the latest first. One without which the harm stays
-  /// remains left out, so that of three crashes of which any two suffice, two are named.
+  /// Removes the possible causes one by one, the latest first. If the harm persists, that cause
+  /// stays removed. So if any two of three crashes suffice, two are named.
   void attribute(std::size_t episode) {
     Trigger& trigger = episodes_[episode].trigger;
     const double until = end_of_reruns(episode);
     Omission cleared;
-    std::vector<FaultSpan> major;     // needed for most of the harm, or much of an outage
-    std::vector<FaultSpan> involved;  // those, and the ones that have a part in it
+    std::vector<FaultSpan> major;     // These cause most of the harm, or much of an outage.
+    std::vector<FaultSpan> involved;  // These contribute, and include the major ones.
     double least_left = 1;
     bool all_needed = true;
     const Symptom& symptom = episodes_[episode].symptom;
@@ -137,7 +137,7 @@ class Experiments {
         }
       }
     }
-    // Whether a few requests are caught in flight is chance, which any fault can tip.
+    // Any fault can change by chance whether a few requests are caught in flight.
     if (symptom.kind != Symptom::Kind::lag && symptom.affected < 10 && involved.size() > 1) return;
     trigger.faults = least_left < negligible ? major : involved;
     trigger.together = all_needed && major.size() > 1 && major.size() == trigger.faults.size();
@@ -172,7 +172,7 @@ class Experiments {
     return std::clamp(affordable, from + (to - from) / 3 + wait, to + wait);
   }
 
-  /// None if that is beyond the budget, or cannot be measured.
+  /// Returns nothing if the rerun exceeds the budget, or if the harm cannot be measured.
   std::optional<double> harm_left(std::size_t episode, const Omission& omission, double until) {
     const double halfway =
         (probes_[episode].windows.front().first + probes_[episode].wait + until) / 2;

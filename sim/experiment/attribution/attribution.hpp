@@ -8,8 +8,8 @@
 
 namespace faultline {
 
-/// For analyse(). To be made in the run's process, before its simulation. Null if no episode of
-/// `scenario` can have rivals.
+/// Call this in the run's process before it simulates, and pass the result to analyse(). It returns
+/// null if no episode of `scenario` can have several possible causes.
 std::unique_ptr<Attributor> make_attributor(const Scenario& scenario);
 
 }  // namespace faultline

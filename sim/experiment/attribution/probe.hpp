@@ -20,7 +20,7 @@ struct HarmReading {
 /// Times are in seconds.
 struct HarmProbe {
   static HarmProbe of_episode(const Run& run, const Episode& episode);
-  /// Of what a run up to `until` shows. One that reaches the end of the workloads shows all.
+  /// Measures the harm up to `until`, or all of it if `until` reaches the end of the workloads.
   HarmReading read(const Run& run, double until) const;
 
   Symptom::Kind kind{};
@@ -29,7 +29,7 @@ struct HarmProbe {
   double wait = 0;  ///< how long after its start an operation is known to be bad
   double usual = 0;
   std::string gauge;
-  std::vector<OperationKind> kinds;  ///< these two: all if empty
+  std::vector<OperationKind> kinds;  ///< Here and in `regions`, empty means all.
   std::vector<std::uint16_t> regions;
 
   NLOHMANN_DEFINE_TYPE_INTRUSIVE(HarmProbe, kind, of, windows, wait, usual, gauge, kinds, regions)

@@ -38,21 +38,21 @@ struct Side {
   };
   std::string name;
   Names workloads;
-  std::vector<Cause> cause;  ///< of each of its episodes, the worst first
+  std::vector<Cause> cause;  ///< Each episode has one, the worst first.
   Access reads, writes;
   FAULTLINE_FIELDS(name, workloads, cause, reads, writes)
 
   bool is_refused() const;
 };
 
-/// What every run shows.
+/// The metrics that every run has.
 struct Observed {
   struct Level {
     std::string level;
     summary::Verdict verdict{};
     FAULTLINE_FIELDS(level, verdict)
   };
-  std::string name;  ///< of its partition
+  std::string name;  ///< This names the run's partition.
   Measured availability, reads, stale_reads, dirty_reads;
   Measured lost_writes, rolled_back_writes, discarded_writes;
   std::vector<Level> verdicts;  ///< the strongest first
@@ -65,7 +65,7 @@ struct Observed {
   bool has_lost() const { return lost_writes > 0; }
   /// None if that was not checked.
   std::optional<summary::Verdict> verdict_of(const std::string& level) const;
-  /// Whether it behaved as one copy would.
+  /// Whether the store behaved like a single replica.
   bool is_consistent() const;
 };
 
@@ -92,7 +92,7 @@ struct Row : Observed {
   Names not_recovered;
   std::string guarantee;
   std::uint64_t seed = 0;
-  std::vector<BriefTrial> trials;  ///< that it stands for
+  std::vector<BriefTrial> trials;  ///< The row represents these trials.
   FAULTLINE_FIELDS(name, full, from, to, duration, sides, not_recovered, failed_over,
                    converged_after, guarantee, availability, reads, stale_reads, dirty_reads,
                    lost_writes, rolled_back_writes, discarded_writes, verdicts, harms, guaranteed,
@@ -103,7 +103,7 @@ struct Setup {
   bool of_design = false, spans_regions = false;
   double shards = 1, nodes = 0, partition_length = 0;
   Names places{};
-  std::string library{};  ///< whose behaviour the clients have
+  std::string library{};  ///< The clients behave like this client library.
   bool ordered = false, round_robin = false;
   Names assumes{};
   bool broker = false;
@@ -141,7 +141,7 @@ struct Survey {
 struct Alternative {
   std::string name, cap;
   bool needs_clocks = false;
-  Names worse{};  ///< harms
+  Names worse{};  ///< These harms get worse.
   /// For a design, which cannot name a configuration: settings with their values, or "" to unset.
   std::vector<Names> edits{};
   FAULTLINE_FIELDS(name, cap, needs_clocks, worse, edits)
@@ -150,10 +150,10 @@ struct Alternative {
 };
 
 struct StoreAnswer : Survey {
-  std::optional<Survey> by_itself{};  ///< with direct clients, if a design's own are not such
-  /// Those that were tried, with at most one CP and one AP.
+  std::optional<Survey> by_itself{};  ///< It uses direct clients, if the design has none.
+  /// The configurations that were tried. At most one is CP, and one AP.
   std::optional<std::vector<Alternative>> alternatives{};
-  /// Of a broker that is CP: the first other named configuration that lost records.
+  /// If a broker is CP, this is the first other named configuration that lost records.
   std::optional<Survey> lossy{};
 
   /// The runs that decide its class.

@@ -36,7 +36,7 @@ std::map<OperationKind, bool> endpoints_using(const RunHistory& history, std::ui
   return found;
 }
 
-/// With the mean of all workloads, since the seed decides which of them are cut off.
+/// Averages over all workloads, since the seed decides which of them are partitioned.
 summary::Harms mean_harms(const summary::Summary& run) {
   summary::Harms means;
   std::map<std::string, double> counts;
@@ -129,7 +129,7 @@ class StoreObservation {
     return counter_.count(scope).availability().value_or(0);
   }
 
-  /// Without the last requests, which may be answered after it has healed.
+  /// Leaves out the last requests, which may be answered after the partition has healed.
   CountScope during(const PartitionTiming& timing, const CountScope& whose) const {
     double longest = 0;
     for (const WorkloadSettings& each : run_.scenario().workloads)

@@ -30,7 +30,7 @@ class PartitionPlan {
     const std::size_t first = order_[0];
     const std::size_t second = order_[1];
     if (leader_ && margin(first) >= 0 && service_.hosts.size() > 2) {
-      // Its site is no minority, so only the leader and the callers beside it are cut off.
+      // The leader's site is not a minority, so only the leader and its callers are isolated.
       Names alone = callers_at(first);
       alone.push_back(service_.node_name(*leader_));
       add({"leader in minority",
@@ -153,7 +153,7 @@ class PartitionPlan {
   const TestedStore& store_;
   const ServiceSettings& service_;
   std::optional<std::size_t> leader_;
-  std::vector<std::size_t> order_;  ///< of the sites: the leader's first
+  std::vector<std::size_t> order_;  ///< The leader's site comes first.
   std::vector<NetworkPartition> partitions_;
 };
 
@@ -228,7 +228,7 @@ Json calm_scenario_of(const TestedStore& store) {
   }
   const std::int64_t keys = !store.spans_regions ? 2 : store.of_design ? 20 : 200;
   for (Json& workload : scenario["workloads"]) {
-    if (workload.contains(Json::json_pointer("/mix/transaction"))) continue;  // they would abort
+    if (workload.contains(Json::json_pointer("/mix/transaction"))) continue;  // They would abort.
     workload["keys"]["count"] = std::max(keys, store.min_keys);
     if (!store.of_design) workload["arrivals"]["poisson"] = "100/s";
   }

@@ -49,7 +49,7 @@ Json scenario_of(const TestedStore& store, std::size_t trial, const PartitionTim
 /// phase, one site after another has slow links.
 Json calm_scenario_of(const TestedStore& store);
 
-/// Of all rows that it may have, whoever leads.
+/// Returns the names of all rows that the store may have, whichever node leads.
 std::set<std::string> scenario_names_of(const TestedStore& store);
 
 }  // namespace faultline::cap

@@ -18,7 +18,7 @@
 namespace faultline::cap {
 namespace {
 
-/// Not so a lock store or a shard map.
+/// A lock store or a shard map serves no clients.
 bool serves_clients(const Scenario& scenario, std::uint32_t position) {
   const auto is_internal_to = [&](const ServiceSettings& other) {
     return std::ranges::count(other.upstreams, position) > 0 &&
@@ -64,7 +64,7 @@ void find_sites(const Scenario& scenario, const ServiceSettings& service, Tested
   }
 }
 
-/// So that the scenario can be kept in another folder.
+/// This lets the scenario be stored in another folder.
 void make_paths_absolute(Json& json, const Scenario& scenario) {
   if (json.is_structured()) {
     for (Json& each : json) make_paths_absolute(each, scenario);
@@ -95,7 +95,7 @@ void refuse_dates(const Document& design, const Scenario& scenario) {
   }
 }
 
-/// One for each range of each shard. A cluster adapts to fewer by itself.
+/// Each range of each shard needs a key. A cluster adapts to fewer keys by itself.
 std::int64_t min_keys_of(const Scenario& scenario) {
   std::int64_t most = 1;
   for (const ServiceSettings& router : scenario.services) {
@@ -228,7 +228,7 @@ std::vector<TestedStore> stores_in(const Document& design, bool of_design, const
                   : given.name,
         service.name, of_design};
     store.base = root;
-    store.min_keys = broker ? 1000 : min_keys;  // to load all of its partitions alike
+    store.min_keys = broker ? 1000 : min_keys;  // This loads all partitions evenly.
     find_sites(calm, service, store);
     TestedStore alone = place_clients(calm, i, store);
     if (alone.sites.size() < 2 || alone.site_of_workload.empty()) continue;
@@ -268,7 +268,7 @@ std::vector<TestedStore> reconfigured(const TestedStore& store, const Registry& 
     try {
       other.scenario = read_derived(other.base, other.name, registry);
     } catch (const BadInput&) {
-      continue;  // such as a quorum of three, of two replicas
+      continue;  // For example, a quorum of three does not fit two replicas.
     }
     if (!Json::diff(other.base, store.base).empty()) others.push_back(std::move(other));
   }

@@ -16,7 +16,7 @@ namespace faultline::cap {
 struct StoreSite {
   std::string place;
   std::string label;                 ///< fits into the name of a workload
-  std::vector<std::size_t> nodes{};  ///< of the store
+  std::vector<std::size_t> nodes{};  ///< These nodes of the store are at the site.
 };
 
 struct TestedStore {
@@ -26,11 +26,11 @@ struct TestedStore {
   std::vector<StoreSite> sites{};
   bool clients_at_sites = true;  ///< false if sites are hosts
   bool spans_regions = false;
-  std::int64_t min_keys = 1;  ///< that its routers can divide
+  std::int64_t min_keys = 1;  ///< The routers need this many keys to divide.
   Json base{};          ///< a scenario without faults, with a copy of each workload for each site
-  Scenario scenario{};  ///< the same, as read
+  Scenario scenario{};  ///< This is `base` after reading.
   std::vector<std::size_t> site_of_workload{};
-  /// The same store with direct clients at every site; null if these clients are such.
+  /// The same store with direct clients at every site. It is null if these are direct already.
   std::shared_ptr<const TestedStore> by_itself{};
 
   std::uint32_t position() const;

@@ -35,8 +35,8 @@ Setup setup_of(const TestedStore& store, const PartitionTiming& timing) {
   return setup;
 }
 
-/// The strongest that none of these runs violated: "linearizable", ..., "none"; "unchecked" if no
-/// check could decide.
+/// Returns the strongest consistency model that no run violated, from "linearizable" to "none". It
+/// returns "unchecked" if no check could decide.
 std::string strongest_guarantee(const std::vector<Observed>& runs) {
   if (std::ranges::any_of(runs, [](const Observed& run) { return run.rolled_back_writes > 0; }))
     return "not_durable";
@@ -53,7 +53,7 @@ std::string strongest_guarantee(const std::vector<Observed>& runs) {
   return violated ? "none" : "unchecked";
 }
 
-/// Of the trials of one partition with the weakest guarantee, the median by availability.
+/// Among the trials with the weakest guarantee, returns the one with the median availability.
 Row typical_trial(std::vector<Row> rows) {
   std::vector<BriefTrial> trials;
   for (Row& each : rows) {
@@ -83,7 +83,7 @@ Survey run_partitions(const TestedStore& store, const Registry& registry,
     usual.length = options.length.value_or(usual.length);
     return usual;
   };
-  // The seed decides who leads when a partition begins.
+  // The seed decides which node leads when a partition begins.
   std::vector<Scenario> scenarios;
   scenarios.reserve(options.trials);
   for (std::size_t trial = 0; trial < options.trials; ++trial)

@@ -12,15 +12,15 @@ namespace faultline::cap {
 struct PartitionOptions {
   std::size_t jobs = 1;
   std::size_t trials = 3;
-  std::optional<double> length{};  ///< of a partition in seconds; none: by the store's timers
+  std::optional<double> length{};  ///< A partition lasts these seconds, or by the store's timers.
 };
 
 /// Throws Unfinished, BadInput.
 StoreAnswer survey(const TestedStore& store, const Registry& registry,
                    const PartitionOptions& options, Progress& progress);
 
-/// For a store that is neither CP nor AP: the configurations that are, and what they cost. Throws
-/// likewise.
+/// Adds the configurations that are CP or AP, and their costs, for a store that is neither. Throws
+/// Unfinished, BadInput.
 void add_alternatives(StoreAnswer& answer, const TestedStore& store, const Registry& registry,
                       const PartitionOptions& options, Progress& progress);
 

@@ -129,8 +129,8 @@ class Evaluation : public SearchAnswer {
     return run.result["resources"][phase][static_cast<std::size_t>(at - all.begin())];
   }
 
-  /// An objective may be missed before anything is saturated; then a run just above it may tell.
-  /// Failing that, where all else is idle, it is what is saturated without a utilisation: a lock.
+  /// An objective may be missed before anything saturates, so a slightly higher load is used too.
+  /// If all resources are idle, the limit is one that has no utilisation, such as a lock.
   void diagnose_limit() {
     constexpr double max_excess = 1.25;
     const auto take = [&](const Limit& own, const Json& entry, const Measurement& run) {
@@ -243,7 +243,7 @@ class Evaluation : public SearchAnswer {
   const LoadedScenario& scenario_;
   const TrialLimits& found_;
   const Bracket& first_;
-  std::vector<const Measurement*> runs_;  ///< of the first trial
+  std::vector<const Measurement*> runs_;  ///< These are the first trial's runs.
 };
 
 }  // namespace

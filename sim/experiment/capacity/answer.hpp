@@ -60,7 +60,7 @@ struct SearchAnswer {
   };
   SearchEnd outcome{};
   std::size_t runs = 0;
-  std::string phase;  ///< of the curve and the bottlenecks
+  std::string phase;  ///< The curve and the bottlenecks are measured in this phase.
   std::optional<Capacity> capacity;
   std::optional<std::size_t> limited_by;  ///< the objective that the first trial misses first
   std::vector<Standing> objectives;
@@ -77,7 +77,7 @@ struct SearchAnswer {
   std::optional<Lag> lag;  ///< at the lowest load above the capacity at which followers fall behind
   summary::Names no_cpu;   ///< services whose requests cost nothing
   bool is_idle = false;    ///< no resource is half busy where the objectives are first missed
-  summary::Guesses guesses;  ///< all that are open
+  summary::Guesses guesses;  ///< These are all open guesses.
   summary::Names rests_on;   ///< those that decide the capacity
   /// "limit", "bottlenecks", "guesses" and "rests_on", with all keys that they have in result.json.
   Json recorded;

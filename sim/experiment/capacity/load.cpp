@@ -22,7 +22,7 @@ namespace faultline::capacity {
 namespace {
 
 constexpr double short_run_requests = 1500;
-constexpr double warmup_share = 0.2;  // of the measured time
+constexpr double warmup_share = 0.2;  // This is a share of the measured time.
 
 bool has_operation_limit(const WorkloadSettings& workload) {
   return workload.most_operations != WorkloadSettings().most_operations;
@@ -65,7 +65,7 @@ Json LoadedScenario::settings(double factor) const {
   Json values = Json::object();
   for (const std::size_t i : varied_) {
     values.update(multiplied_load(base_, base_.workloads[i], factor));
-    if (sessions(i, factor) == 0) values["factor"] = factor;  // tells the loads of a trace apart
+    if (sessions(i, factor) == 0) values["factor"] = factor;  // It tells a trace's loads apart.
   }
   return values;
 }

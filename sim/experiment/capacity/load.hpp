@@ -36,7 +36,7 @@ class LoadedScenario {
   void shorten_runs() { short_runs_ = true; }
   /// `latency`: the longest at light load, which a shortened run must outlast. Throws BadInput.
   Scenario at(double factor, double latency = 0, const RunSize& size = {}) const;
-  /// Whether neither load nor services change over time, so that a short run stands for a long one.
+  /// Whether load and services are constant, so that a short run represents a long one.
   bool is_stationary() const;
   /// The simulated requests a second of the varied open loops.
   double simulated_rate(double factor) const;
@@ -46,10 +46,10 @@ class LoadedScenario {
   bool same(double factor, double other) const { return settings(factor) == settings(other); }
   /// The largest factor that a scenario can state.
   double max_factor() const;
-  /// The mean requests a second of a workload while it is active, at full size. 0 of a closed loop,
-  /// and of a workload that ends within the warm-up.
+  /// The mean requests a second of a workload while it is active, at full size. It is 0 for a
+  /// closed loop, and for a workload that ends within the warm-up.
   double rate(std::size_t workload) const;
-  /// The sessions of a closed loop at full size; 0 of any other workload.
+  /// Returns the sessions of a closed loop at full size, and 0 for any other workload.
   std::uint64_t sessions(std::size_t workload, double factor) const;
   bool has_short_runs() const { return short_runs_; }
   /// By the name of the workload.

@@ -15,16 +15,16 @@ using summary::Limit, summary::Measured;
 
 struct LoadProbe {
   std::size_t trial = 1;  ///< counts from 1, as in seed_of_trial()
-  double factor = 1;      ///< of the scenario's load
+  double factor = 1;      ///< It multiplies the scenario's load.
 };
 
 struct Measurement : LoadProbe {
   /// Requests a second of the varied workloads: offered by open loops, reached by closed ones.
   double load = 0;
-  /// Of result.json: the metrics, "expectations", "cost", "phases", and the diagnosis with its
-  /// resources. Those of a varying load are the resources at its peak.
+  /// Holds a part of result.json: the metrics, "expectations", "cost", "phases", and the diagnosis
+  /// with its resources. Under a varying load, the resources are those at its peak.
   Json result;
-  summary::Summary shown;  ///< by that result
+  summary::Summary shown;  ///< This is the summary of `result`.
   double length = 0;       ///< the seconds measured, if the run was sized by operations
 
   /// The utilisation of the busiest resource. `with_queue` leaves out those that only refuse.

@@ -203,7 +203,7 @@ void add_default_objectives(Objectives& objectives, const LoadedScenario& scenar
     return std::ranges::any_of(
         stated, [&](const Objective& each) { return is_about(each, base, workload); });
   };
-  // A scenario that names some workloads does not care for the others, such as an attacker's.
+  // If a scenario names some workloads, the others do not count, such as an attacker's.
   const bool names_some = std::ranges::any_of(base.workloads, is_named);
   for (const WorkloadSettings& workload : base.workloads) {
     if (is_passive(workload) || (names_some && !is_named(workload))) continue;
@@ -214,7 +214,7 @@ void add_default_objectives(Objectives& objectives, const LoadedScenario& scenar
     Objective success = default_on("workloads", workload.name, phase, "availability");
     const Measured unloaded = success.value(light).number;
     if (has_own || !unloaded.known()) continue;
-    // Failures at light load are not for lack of capacity. Twice as many, and 1 %, are.
+    // Failures at light load are not due to capacity. Twice as many plus 1 % are.
     const double failing = 1 - unloaded;
     const bool relaxed = failing >= 1 - default_availability;
     success.below = false;

@@ -1,4 +1,4 @@
-// What a system must keep for a load to count as within its capacity.
+// The objectives that a system must meet for a load to be within its capacity.
 #pragma once
 
 #include <optional>
@@ -23,8 +23,8 @@ struct Objective {
 
   std::string text;
   Source source = Source::by_default;
-  std::string metric;   ///< empty of a check
-  std::string pointer;  ///< into a result; empty of an expectation, and of stable queues
+  std::string metric;   ///< It is empty for a check.
+  std::string pointer;  ///< It points into a result. Expectations and stable queues have none.
   std::optional<std::size_t> expectation;
   std::string phase = "all";
   Unit unit = Unit::none;

@@ -23,7 +23,7 @@ constexpr double large_operations = 200'000;     // larger runs are made only wh
 constexpr double probe_operations = 20'000;
 constexpr double probe_latencies = 30;    // a probe lasts at least so many times the light p99
 constexpr double confirming_length = 10;  // in probes
-/// Of the probes' limit. At the limit itself, chance would fail every other confirming run.
+/// The confirming run has this share of the probes' limit. At the limit, half would fail by chance.
 constexpr double confirming_share = 0.95;
 
 class Search {
@@ -56,7 +56,7 @@ class Search {
     fill_curve(first);
   }
 
-  /// Of the trials that have begun.
+  /// Returns the brackets of the trials that have begun.
   std::vector<Bracket> brackets() const {
     std::vector<Bracket> all;
     if (!has_objectives_) return all;
@@ -300,7 +300,7 @@ class Search {
       scenario_.is_stationary() && std::ranges::all_of(result_.objectives.used, suits_short_runs);
   RunSize probe_;
   std::string phase_ = "all";
-  bool has_objectives_ = false;  ///< the default ones need the run at light load
+  bool has_objectives_ = false;  ///< The default objectives need the run at light load.
   double floor_ = 1;             ///< the factors between which it searches
   double ceiling_ = 1;
 };

@@ -32,7 +32,7 @@ struct Bracket {
 struct TrialLimits {
   Objectives objectives;
   std::vector<Bracket> brackets;              ///< by trial; they point into the runner
-  int status = exit_ok;                       ///< of the run that stopped the search, if one did
+  int status = exit_ok;                       ///< It comes from a run that stopped the search.
   std::optional<Measurement> confirmation{};  ///< the longer run that met the objectives
 };
 

@@ -38,7 +38,7 @@ Indicator symptom_of(const Episode& episode) {
   Indicator symptom{kind, episode.of, own.metric, own.metric, "duration", episode.from, episode.to};
   symptom.usual = kind == Kind::errors ? 1 - usual : usual;
   if (kind == Kind::errors || kind == Kind::staleness) symptom.unit = "fraction";
-  // The p99 of all requests may be that of a kind or a region that is always slower.
+  // The p99 of all requests may come from a kind or a region that is always slower.
   if (kind == Kind::latency)
     std::tie(symptom.kinds, symptom.regions) = std::tie(own.kinds, own.regions);
   return symptom;
@@ -87,13 +87,13 @@ void set_latency(Indicator& symptom, const RequestTally& totals, Measured slow) 
   }
 }
 
-/// Sets the symptom's series, and as its value the peak of lag, or else the mean over requests.
+/// Sets the indicator's series and value. The value is the peak lag, or the mean over requests.
 void follow_series(const Run& run, const Series& series, Indicator& symptom) {
   const bool lag = symptom.kind == Kind::lag;
   const std::string metric = symptom.kind == Kind::latency ? "latency_p99" : symptom.metric;
   const double interval = seconds(run.interval());
   symptom.series.clear();
-  double goodput = 0;  // a workload's row of it comes first in each interval
+  double goodput = 0;  // Its row comes first among a workload's rows of an interval.
   double peak = Measured::unknown;
   double sum = 0;
   double weight = 0;
@@ -111,8 +111,8 @@ void follow_series(const Run& run, const Series& series, Indicator& symptom) {
   symptom.value = lag ? peak : sum / weight;
 }
 
-/// The lost writes, the other counts that harms_of() lists, and then what is no harm in itself but
-/// has cures. Their metrics are the names that cures list under "for".
+/// Returns the lost writes, the other counts of harms_of(), and then harmless counts that have
+/// cures. Their metrics are the names that cures list under "for".
 std::vector<Indicator> measure_counts(const Summary& run) {
   std::vector<Indicator> all{{.label = "lost writes", .value = run.losses_found()}};
   const auto add = [&](const std::string& metric, const std::string& label, const std::string& of,
@@ -201,7 +201,7 @@ Observation read_observation(const Json& observed) {
   seen.counts = measure_counts(seen.run);
   if (seen.symptom.kind == Kind::count) seen.symptom.value = seen.count(seen.symptom.count).value;
   seen.harms = measure_harms(seen.run);
-  // A median of the whole run shifts with who is served during a fault, so it is taken before.
+  // The median depends on which clients a fault affects, so it is measured before the fault.
   for (const summary::Harm& usual : measure_harms(seen.run, "before")) {
     if (usual.harm == "latency.p50") seen.harms.add(usual);
   }

@@ -1,4 +1,4 @@
-// What `explain` keeps of a run: the symptom during one episode, and what a remedy may harm.
+// What `explain` keeps of a run: the problem during one episode, and what a remedy may harm.
 #pragma once
 
 #include <optional>
@@ -13,21 +13,21 @@ namespace faultline::explain {
 using summary::Diagnosis, summary::Episode, summary::Limit, summary::Measured, summary::Names,
     summary::Summary;
 
-/// What every run is measured by.
+/// The metric by which the run and all reruns are compared.
 struct Indicator {
-  /// Those of episodes, then those of the whole run.
+  /// The first four kinds measure an episode, and the others the whole run.
   enum class Kind : std::uint8_t { errors, latency, staleness, lag, loss, count };
 
   Kind kind{};
   std::string of{}, metric{}, label{}, unit = "none";
   Measured from{}, to{}, value{}, usual = 0;
-  Names kinds{}, regions{};             ///< of latency: the affected requests
-  Measured failed{};                    ///< of latency: the share of requests that it leaves out
-  std::optional<Measured> min_value{};  ///< of a mild one, which matters only above that
+  Names kinds{}, regions{};             ///< For latency, these select the affected requests.
+  Measured failed{};                    ///< For latency, this share of the requests is left out.
+  std::optional<Measured> min_value{};  ///< A mild problem matters only above this value.
   std::string count{};                  ///< the name of a count: "lost updates of users"
-  bool is_harm = false;                 ///< of a count: it is worth a cure in its run
+  bool is_harm = false;                 ///< Whether a count is worth a cure in its run.
   std::vector<std::vector<Measured>> series{};
-  summary::Keyed<Measured> by_kind{};  ///< of errors: the availability of each kind of operation
+  summary::Keyed<Measured> by_kind{};  ///< For errors, this is the availability by operation.
   FAULTLINE_FIELDS(kind, of, metric, label, unit, from, to, value, usual, kinds, regions, failed,
                    min_value, count, series, by_kind)
 };
@@ -36,18 +36,18 @@ constexpr auto names_of(Indicator::Kind) {
   return std::array{"errors", "latency", "staleness", "lag", "loss", "count"};
 }
 
-/// What is to be cured. The episode of a loss or a count is empty.
+/// A problem to be cured. Its episode is empty for a loss or a count.
 struct Concern {
   Episode episode{};
   Indicator symptom{};
-  std::optional<std::size_t> position{};  ///< of the episode, if the diagnosis has it
+  std::optional<std::size_t> position{};  ///< The episode's index, if the diagnosis has it.
 };
 
 struct Observation {
   Summary run;
   Indicator symptom;
-  summary::Harms harms;           ///< of the whole run; medians are those before any fault
-  std::vector<Indicator> counts;  ///< of the whole run
+  summary::Harms harms;           ///< They cover the whole run, but medians precede any fault.
+  std::vector<Indicator> counts;  ///< They cover the whole run.
 
   /// The empty name stands for all lost writes and records. A harm that the run lacks counts 0.
   const Indicator& count(const std::string& name) const;
@@ -68,9 +68,9 @@ Observation read_observation(const Json& observed);
 /// Why `after` cannot be compared with `before`; empty if it can.
 std::string measurement_problem(const Indicator& before, const Indicator& after);
 
-/// The share of the symptom that is gone in `after`: 1 all of it, negative if it has grown.
-/// If one kind of operation clearly fails more often, that loss of availability is the effect.
-/// Not finite if either has no value.
+/// Returns the share of the problem that is gone in `after`, or a negative one if it has grown. If
+/// one kind of operation clearly fails more often, that loss of availability is the effect. Not
+/// finite if either has no value.
 double effect_on(const Indicator& before, const Indicator& after);
 
 }  // namespace faultline::explain

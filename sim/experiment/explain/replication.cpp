@@ -38,8 +38,8 @@ Json hosts_that_stay(const ServiceSettings& service, const Scenario& scenario) {
 }
 
 /// A region of one host, as far from the others as the first two are from each other. Clients and
-/// other services stay where they are. An even number of members gains one; of an odd number, one
-/// moves.
+/// other services stay where they are. With an even number of members one is added, and with an odd
+/// number one moves.
 Intervention at_new_site(const ServiceSettings& service, const Scenario& scenario,
                          const Json& file) {
   const Json& as_run = scenario.as_run;

@@ -22,7 +22,7 @@ using Purpose = Rerun::Purpose;
 
 constexpr std::size_t max_depth = 3;
 constexpr std::size_t noise_runs = 2;
-/// Less than this share of the symptom is as good as none of it.
+/// A remedy that removes less than this share of the problem has no effect.
 constexpr double min_gain = 0.01;
 
 /// Adds `added`, so that no assignment overwrites another.
@@ -150,7 +150,7 @@ class Investigation {
         continue;
       if (each.symptom.kind == Indicator::Kind::count) return each;
       if (runs_left() < 2 || interrupted()) continue;
-      tested_ = each.symptom;  // only its own run can measure it
+      tested_ = each.symptom;  // Only a rerun can measure this indicator.
       if (const auto again = observe_as_it_is();
           again && again->symptom.value > *tested_->min_value)
         return Concern{each.episode, again->symptom};
@@ -196,7 +196,7 @@ class Investigation {
     run(std::move(batch), runs_left(), "one change at a time");
   }
 
-  /// Adds the suspects of its own diagnosis to the most promising remedy, unless one is enough.
+  /// Extends the most promising remedy with the causes that its own diagnosis names, if needed.
   bool try_combinations() {
     const auto is_remedy = [](const Rerun& each) {
       return each.purpose == Purpose::remedy && each.observed;
@@ -209,8 +209,7 @@ class Investigation {
     for (Rerun& each : found_.reruns) {
       if (!is_remedy(each)) continue;
       if (each.cures(found_.level())) return false;
-      // Once the symptom is nearly gone, only the remedies that get so far are worth a further
-      // step.
+      // Once the problem is nearly gone, only the remedies that get that far are extended.
       if (highest > 1 - min_noise && each.effect <= 1 - min_noise) continue;
       if (each.steps.size() > 1 && each.effect > found_.level() && !found_.helps(each)) continue;
       if (each.followed || each.depth == max_depth || each.steps.back().minor) continue;
@@ -245,7 +244,7 @@ class Investigation {
     return true;
   }
 
-  /// A combination says nothing for the diagnosis if it does as well without its first step.
+  /// A combination does not confirm the diagnosis if it does as well without its first step.
   void try_control() {
     const Rerun* best = nullptr;
     for (const Rerun& each : found_.reruns) {
@@ -286,7 +285,7 @@ class Investigation {
     found_.noise = std::clamp(2 * spread, min_noise, max_noise);
   }
 
-  /// Nothing, and an obstacle in `rerun`, if the reader refuses it.
+  /// If the reader refuses the scenario, returns nothing and sets the obstacle of `rerun`.
   std::optional<Scenario> read(Rerun& rerun) const {
     try {
       Scenario scenario = read_scenario(document_of(rerun), registry_, folder_);

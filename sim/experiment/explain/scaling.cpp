@@ -33,7 +33,7 @@ class ServiceHosts {
         file_(file),
         first_(host(service.hosts.front())) {}
 
-  /// One more, or twice as many. Of a sharded store, replica groups.
+  /// Adds one node, or doubles the nodes. A sharded store gets more replica groups instead.
   Intervention more_nodes(bool twice) const { return with_size(twice ? 2 * size() : size() + 1); }
 
   Intervention with_size(std::size_t wanted) const {

@@ -143,7 +143,7 @@ class SuspectSetting {
       all.reserve(info_->choices.size());
       for (const ParameterInfo::Choice& choice : info_->choices) all.emplace_back(choice.name);
       if (!all.empty() && value_.is_number_integer()) {
-        // The many keywords of a count stand for few numbers.
+        // Several keywords of a count mean the same number, so only the first is tried.
         all.resize(1);
         all.push_back(values("x2").front());
       }
@@ -163,9 +163,9 @@ class SuspectSetting {
   std::string price_;
   bool adjustable_ = true;
   Json value_;
-  Json replicas_;  ///< of a quorum that is given as a number
+  Json replicas_;  ///< It is set for a quorum that is given as a number.
   const ParameterInfo* info_ = nullptr;
-  std::shared_ptr<const SuspectSetting> upper_;  ///< of a range's lower end: it scales along
+  std::shared_ptr<const SuspectSetting> upper_;  ///< A range's upper end scales with its lower.
 };
 
 /// Where only some nodes of a service are saturated: the routing of the services in front of it.
@@ -221,7 +221,7 @@ class Prescription {
     for (const WorkloadSettings& workload : scenario_.workloads) {
       if (workload.target != service_.name) continue;
       for (const auto& [name, value] : member_at(cure, {"clients"}).items()) {
-        const std::string own = value_text(value);  // or a pointer to another of its values
+        const std::string own = value_text(value);  // It may point to another of its values.
         const Json::json_pointer at(pointer_to("/workloads", workload.name) +
                                     (own.starts_with('/') ? own : ""));
         if (!scenario_.as_run.contains(at)) return;
@@ -300,7 +300,7 @@ std::vector<Intervention> textbook_cures(const Concern& concern, const Diagnosis
   return changes;
 }
 
-/// The first of each list, then the second of each: with few runs, every suspect gets one.
+/// Takes the first of each list, then the second, so that few runs still test every possible cause.
 std::vector<Intervention> interleaved(const std::vector<std::vector<Intervention>>& lists) {
   std::size_t total = 0;
   for (const auto& list : lists) total += list.size();

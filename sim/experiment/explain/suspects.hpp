@@ -17,7 +17,7 @@ struct Assignment {
   std::string text() const;
 };
 
-/// The change of one suspect.
+/// A change that tests one possible cause.
 struct Intervention {
   std::string subject;  ///< "db nodes", "no surge"
   std::string from{};   ///< "2"; empty if the subject says it all
@@ -34,7 +34,7 @@ struct Intervention {
   std::string allows{};            ///< the anomaly that `risk` names, as in a service's "risks"
   /// A smaller step, in case the reader refuses this one.
   std::shared_ptr<const Intervention> milder{};
-  /// Of a textbook cure: the subject that it is mainly about. Empty for any other change.
+  /// For a textbook cure, this is its main subject. It is empty for any other change.
   std::string cure{};
 
   /// Changes with the same idea are variants of one remedy.
@@ -55,8 +55,8 @@ std::vector<Intervention> remedies_for(const Concern& concern, const Diagnosis& 
 std::vector<Assignment> held_settings(const Scenario& before, const Scenario& after,
                                       const std::vector<Assignment>& assignments);
 
-/// The scenario without the episode's fault, without each competing workload, and without its surge
-/// or with less load.
+/// Returns the scenario without the episode's fault, without each competing workload, and without
+/// its surge or with less load.
 std::vector<Intervention> trigger_tests(const Episode& episode, const Scenario& scenario,
                                         const Json& file);
 

@@ -47,13 +47,13 @@ SideEffects measure_side_effects(const Outcomes& found, const Observation& after
     const std::string& why = after.harms[was.name].why;
     was_violated |= can_pass_by_luck(was.checker) && was.value == 1;
     has_new_risk |= was.why.empty() && !why.empty();
-    if (was.why != why) was.high = 0;  // a new reason is worth telling
+    if (was.why != why) was.high = 0;  // A new reason is worth reporting.
   }
   for (summary::Harm& was : known) {
     if (was_violated && !has_new_risk && can_pass_by_luck(was.checker)) was.high = 1;
   }
   all.worse = worse_harms(known, after.harms);
-  double median_growth = 0;  // it stands for a tail that only grows along with it
+  double median_growth = 0;  // A tail that only grows with the median is not reported.
   for (const auto& [name, was, is] : all.worse) {
     if (is.harm == "latency.p50") median_growth = std::max(median_growth, is.value / was.value);
   }
@@ -150,8 +150,8 @@ std::size_t choose_best(Reruns& remedies, double noise) {
   return static_cast<std::size_t>(end - remedies.begin());
 }
 
-/// A change to a suspect that helps, alone or beyond what the rest of its combination does: the
-/// likeliest suspect with a large effect, or else the best. Null if there is none.
+/// Returns a change to a possible cause that helps, alone or beyond the rest of its combination. It
+/// prefers the likeliest cause with a large effect, and returns null if no change helps.
 const Rerun* find_proof(const Reruns& remedies, const Outcomes& found) {
   const auto control = std::ranges::find(remedies, Rerun::Purpose::control, &Rerun::purpose);
   const double rest = control == remedies.end() ? 0 : (*control)->effect;

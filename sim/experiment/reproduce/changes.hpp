@@ -19,11 +19,10 @@ struct Changes {
 
 Changes changes_in_json(const Json& stored, const Json& now);
 
-/// Of two files history.jsonl, by their paths: the first line that has changed.
+/// Compares two history.jsonl files, given their paths, and returns the first changed line.
 Changes changes_in_history(const std::string& stored, const std::string& now);
 
-/// Of a CSV file whose columns begin with time, scope, name and metric: the first line that has
-/// changed.
+/// Returns the first changed line of a CSV file whose columns begin with time, scope, name, metric.
 Changes changes_in_series(const std::string& stored, const std::string& now);
 
 }  // namespace faultline

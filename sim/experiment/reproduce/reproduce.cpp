@@ -17,7 +17,7 @@
 namespace faultline {
 namespace {
 
-/// Asks for the digest of a run that ended well.
+/// Prepares the query for the digest of a completed run.
 SQLite::Statement digests_in(const SQLite::Database& tables) {
   try {
     return {tables, "SELECT digest FROM runs WHERE run = ? AND status = 'done'"};
@@ -37,7 +37,7 @@ Time stop_of(const Json& result) {
   return Time{from_seconds(result[at].get<double>())};
 }
 
-/// Runs each scenario again, once. The exit status; only ok leaves all results in `now`.
+/// Runs each scenario again, and returns the exit status. `now` is complete only after exit_ok.
 int repeat_runs(const Original& original, const std::string& scratch, Progress& progress,
                 Repetition& now) {
   for (std::size_t i = 0; i < original.scenarios.size(); ++i) {
@@ -57,7 +57,7 @@ int repeat_runs(const Original& original, const std::string& scratch, Progress& 
   return exit_ok;
 }
 
-/// The same for trials, with the seeds that they had.
+/// Like repeat_runs(), but repeats trials with their original seeds.
 int repeat_trials(const Original& original, std::int64_t jobs, const std::string& scratch,
                   Progress& progress, Repetition& now) {
   TrialOptions options;
@@ -87,7 +87,7 @@ int repeat_trials(const Original& original, std::int64_t jobs, const std::string
   return exit_ok;
 }
 
-/// What trials say together, without how they came about.
+/// Returns the merged metrics of trials, without the details of how they were run.
 Json figures_of_trials(Json trials) {
   for (const char* member : {"as_run", "engine", "facts", "findings", "page", "partial",
                              "precision", "warmup", "warmup_detection"}) {
@@ -103,8 +103,8 @@ Json figures_of_trials(Json trials) {
   return trials;
 }
 
-/// Of a result or of trials. If this version writes more than is stored, or in other words, digests
-/// and the engine's own counters have changed with that, and are left out.
+/// Compares two results, or two sets of trials. If this version writes more than is stored, or
+/// words it differently, the digests and the engine's counters change too, and are left out.
 Changes changes_in_figures(Json stored, Json now, bool new_defaults) {
   Changes all = changes_in_json(stored, now);
   const bool same_version = stored["faultline"] == now["faultline"];

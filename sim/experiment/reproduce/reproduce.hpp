@@ -38,7 +38,7 @@ Changes changes_in_comparison(const Json& then, const Json& now);
 /// "/workloads/w/client=failover" for each default that the stored scenario does not have.
 std::vector<std::string> defaults_added(const Json& stored, const Scenario& scenario);
 
-/// The metrics that a stored comparison has: with more of them, Holm's correction would be another.
+/// Returns the metrics of a stored comparison. More metrics would change Holm's correction.
 std::vector<std::string> metrics_compared_in(const Json& comparison);
 
 /// Receives the stored run of a sweep and the version that made it, before it is run again.

@@ -21,7 +21,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-/// Whether all is there that is asked of a result, or of what trials say together.
+/// Whether a result, or the merged result of trials, has all the keys that are needed.
 bool says_what_it_came_from(const Json& result) {
   if (!result.is_object()) return false;
   const auto is_text = [&](const char* pointer) {
@@ -107,7 +107,7 @@ Original comparison_in(const std::string& folder, const Registry& registry) {
   return compared;
 }
 
-/// Adds a result that was printed, or what trials say together: the scenario is in it.
+/// Adds a printed result of a run or of trials, which contains its scenario.
 void add_printed(Original& original, Json result, const std::string& path,
                  const Registry& registry) {
   original.registry = &registry;

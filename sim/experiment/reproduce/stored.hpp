@@ -10,7 +10,7 @@
 
 namespace faultline {
 
-/// What a run has left, or several trials of it.
+/// The stored results of one run, or of several trials.
 struct Remains {
   Json result;                               ///< result.json; null: trials were printed
   Json trials;                               ///< trials.json; null: it was run once
@@ -18,7 +18,7 @@ struct Remains {
   std::string history{};  ///< the path of history.jsonl, which may be huge; empty if there is none
 };
 
-/// What came out of scenarios that were run together.
+/// The results of scenarios that were run together.
 struct StoredResults {
   std::vector<Remains> runs;  ///< one for each scenario
   Json comparison;            ///< comparison.json; null: nothing was compared
@@ -28,7 +28,7 @@ struct Original {
   std::vector<Scenario> scenarios;
   StoredResults results;
   std::vector<Json> stored_scenarios{};  ///< without the defaults that have been added since
-  const Registry* registry = nullptr;    ///< that the scenarios were read with
+  const Registry* registry = nullptr;    ///< The scenarios were read with this registry.
 };
 
 /// Throws BadInput if the version `made_by` sampled and wrote its results in another way.

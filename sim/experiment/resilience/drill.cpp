@@ -103,7 +103,7 @@ Scenario drill_scenario(Scenario scenario, const Schedule& schedule, const Failu
   scenario.duration = from_seconds(schedule.end());
   scenario.warmup = from_seconds(schedule.lead / 2);
   scenario.settle = std::max(scenario.settle, from_seconds(schedule.tail));
-  // The diagnosis judges resources by intervals. Where too many would be needed to resolve the
+  // The diagnosis evaluates resources by intervals. Where too many would be needed to resolve the
   // window, it still finds where the failed requests spent their time.
   const double length = schedule.end() + seconds(scenario.settle);
   const double fine = std::min(schedule.window / 3, length / min_intervals);
@@ -171,12 +171,12 @@ bool has_retries(const Run& run) {
                              [](const WorkloadSettings& each) { return each.retry.attempts > 1; });
 }
 
-/// The end of the stretch in which over a tenth of the requests failed or were retried.
+/// Returns the end of the period in which over a tenth of the requests failed or were retried.
 Measured end_of_retries(const Run& run, const CountScope& scope) {
   Measured end;
   if (!has_retries(run)) return end;
   double excess = 0;
-  double max_excess = 2;  // A few stray failures are no such stretch.
+  double max_excess = 2;  // A few stray failures do not make such a period.
   for (const Operation& each : run.history().operations) {
     if (each.part || each.intended < scope.from || each.intended >= scope.to ||
         !scope.includes(each))
@@ -211,7 +211,7 @@ std::optional<summary::Event> ending_event(const summary::Episode& episode) {
   return found;
 }
 
-/// Of the worst episode of errors, or of late answers, that overlaps this time.
+/// Returns the cause of the worst episode of errors or late answers that overlaps this time.
 ErrorCause cause_of_errors(const summary::Summary& result, const RequestTally& sent, double from,
                            double to) {
   const bool any_late = missed_deadline(sent).known();
@@ -255,7 +255,7 @@ bool backlog_grows(const HistoryCounter& counter, const Scenario& scenario,
         counter.count(sent_between(scenario, from, from + schedule.window / 4)).latencies();
     return latencies.empty() ? 0 : seconds(quantile(latencies, 0.95));
   };
-  const double rise = schedule.window / 200;  // in a quarter, at 2 % above the capacity
+  const double rise = schedule.window / 200;  // This is a quarter's rise at 2 % overload.
   return in_quarter(2) > 1.1 * in_quarter(1) + rise && in_quarter(3) > 1.1 * in_quarter(2) + rise;
 }
 

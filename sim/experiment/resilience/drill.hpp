@@ -15,7 +15,7 @@ namespace faultline::resilience {
 /// measures outages of any length to the same relative precision.
 struct Schedule {
   std::vector<double> rates;  ///< by workload: requests a second at full load
-  double lead = 0;            ///< until the failure
+  double lead = 0;            ///< The failure begins after this time.
   double full_lead = 0;       ///< the last part of that, which has the full load
   double hold = 0;            ///< from the failure to the window, and from the repair to the end
   double window = 0;          ///< the steady state is measured in its second half
@@ -42,7 +42,7 @@ struct Baseline {
 };
 
 /// What a drill shows. Its `requests` are those of the second half of the window, and its `cause`
-/// is that of the worst errors.
+/// explains the worst errors.
 struct DrillResult : Baseline {
   /// A few requests, of which a `share` failed.
   struct Errors {
@@ -62,11 +62,11 @@ struct DrillResult : Baseline {
   Measured after_repair;      ///< the seconds of full outage that the errors then amount to
   Measured unrecovered;       ///< the share that failed at the end
   /// Requests failed or were retried until so long after the failure, and after the repair. Each is
-  /// unknown if they were not, or if nobody retries.
+  /// unknown if they were not, or if no caller retries.
   Measured retried_after_failure, retried_after_repair;
   Measured lost_writes, rolled_back_writes, discarded_writes;  ///< at full load
-  Measured max_lag;                                            ///< of any replica
-  ErrorCause lasting_cause;                                    ///< of the errors in the window
+  Measured max_lag;          ///< This is the maximum over all replicas.
+  ErrorCause lasting_cause;  ///< It explains the errors in the window.
   summary::Named<Consumer> consumers;
   summary::Harms harms;
   NodeRoles roles;  ///< at the end
@@ -88,7 +88,7 @@ void allow_for_lag(Schedule& schedule, double lag);
 /// storm.
 std::optional<Schedule> storm_probe(Schedule schedule, const DrillResult& thinned);
 
-// Each of these simulates, and so needs a process of its own.
+// Each of these functions simulates, and so needs a process of its own.
 Baseline observe_baseline(const Scenario& scenario);
 DrillResult observe_drill(const Scenario& base, const Schedule& schedule, const Failures& failures,
                           double slow_factor);

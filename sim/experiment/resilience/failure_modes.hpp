@@ -23,7 +23,7 @@ using NodeRoles = std::vector<std::vector<NodeRole>>;
 struct Component {
   FailureKind kind = FailureKind::crash;
   std::vector<HostId> hosts;
-  std::vector<HostId> other_side{};  ///< of a link
+  std::vector<HostId> other_side{};  ///< Only a link has another side.
   std::string name{};                ///< "db/0", "us-east-1/a"
 };
 
@@ -52,7 +52,7 @@ void separate_managed_nodes(Scenario& scenario, const std::vector<bool>& managed
 
 class Design {
  public:
-  /// `scenario` must outlive it.
+  /// `scenario` must outlive the design.
   Design(const Scenario& scenario, const ResilienceSettings& settings, std::vector<bool> managed,
          NodeRoles roles);
 
@@ -87,7 +87,7 @@ class Design {
   NodeRoles roles_;
   std::vector<std::vector<NodeRef>> running_;  ///< by host
   std::vector<bool> fails_;                    ///< by host: it has, or may get, an unmanaged node
-  std::vector<std::vector<std::uint32_t>> node_kinds_;  ///< by service and node; see Footprint
+  std::vector<std::vector<std::uint32_t>> node_kinds_;  ///< Footprint uses these kinds.
   std::uint32_t kinds_ = 0;
   std::vector<FailureMode> modes_;
 };

@@ -51,7 +51,7 @@ bool StateSpace::enumerate(std::size_t first_cell, const State& state, double mi
   for (std::size_t i = first_cell; i < cells_.size(); ++i) {
     const Cell& cell = cells_[i];
     const std::size_t size = cell.components.size();
-    const auto factor = [&](std::size_t down) {  // of the binomial coefficient
+    const auto factor = [&](std::size_t down) {  // This is a factor of the binomial coefficient.
       return static_cast<double>(size - down) / static_cast<double>(down + 1);
     };
     const bool is_single = state.failures.empty();
@@ -80,7 +80,7 @@ SteadyLoss StateSpace::evaluate(const std::vector<KnownState>& known) const {
   const std::size_t singles = cells_.empty() ? 0 : cells_.back().mode + 1;
   std::map<Footprint, std::pair<double, const State*>> open;
   for (const State& state : states_) {
-    // To blame is the worst of its own failures, unless a part of the state is clearly worse.
+    // The worst of the state's own failures is blamed, unless a part of the state is clearly worse.
     std::size_t blamed = *std::ranges::max_element(
         state.modes, {}, [&](std::size_t mode) { return known[mode].loss.value; });
     const std::size_t worst_single = blamed;

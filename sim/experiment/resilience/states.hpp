@@ -30,14 +30,14 @@ struct KnownState {
 
 struct SteadyLoss {
   Ranged total;                ///< the share of all requests
-  std::vector<double> parts;   ///< of `total.value`, by the known state that is to blame
+  std::vector<double> parts;   ///< They divide `total.value` by the known state to blame.
   double unresolved = 0;       ///< how much more it could be in states that were not simulated
   std::vector<Failures> open;  ///< the states that add most to that, in descending order
 };
 
 class StateSpace {
  public:
-  /// `design` must outlive it.
+  /// `design` must outlive this object.
   explicit StateSpace(const Design& design);
 
   /// `known` begins with one state for each mode of the design, in their order.

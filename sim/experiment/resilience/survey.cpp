@@ -21,7 +21,7 @@ namespace {
 constexpr double min_lasting_loss = 0.005;
 /// A part of the downtime below this is worth no further run.
 constexpr double negligible = 0.005;
-/// After the first round of overlaps, so much more downtime may remain possible.
+/// After the first round of overlaps, this share of additional downtime may remain unresolved.
 constexpr double max_unresolved = 0.04;
 constexpr std::size_t overlaps_per_round = 4;
 constexpr std::size_t max_repeated_modes = 2;
@@ -32,7 +32,7 @@ struct Drill {
   Failures failures;
   Schedule schedule;
   DrillResult observed{};
-  std::vector<DrillResult> repeated{};  ///< the same at other instants
+  std::vector<DrillResult> repeated{};  ///< It is repeated at other instants.
 };
 
 double failed_share(const Baseline& observed) {
@@ -402,7 +402,7 @@ class Survey {
   Schedule schedule_;
   std::optional<Design> design_;
   std::vector<Drill> drills_;      ///< one for each mode, then the overlaps
-  std::vector<KnownState> known_;  ///< likewise
+  std::vector<KnownState> known_;  ///< They are in the order of `drills_`.
   SteadyLoss steady_;
   std::size_t runs_ = 0;
 };

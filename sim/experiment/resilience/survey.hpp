@@ -1,4 +1,4 @@
-// Runs the drills of a design, and makes a year of them.
+// Runs the drills of a design, and extrapolates them to a year.
 #pragma once
 
 #include <string>

@@ -33,8 +33,8 @@ void add_metrics(Year& year) {
   }
 }
 
-/// A crash rests on the number of nodes that remain. The year rests on those of the single points
-/// of failure; without any, on all.
+/// A crash depends on the guessed numbers of nodes. The year depends on the guesses behind the
+/// single points of failure, or on all of them if there is no such point.
 void mark_guesses(Year& year, const summary::Guesses& open) {
   Names of_all;
   Names of_single_points;

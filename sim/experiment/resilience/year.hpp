@@ -22,7 +22,7 @@ inline double nines_of(double downtime) {
   return std::clamp(0 - std::log10(downtime / seconds_per_year), 0.0, max_nines);
 }
 
-/// What the diagnosis has on the worst episode of some failed requests.
+/// What the diagnosis says about the worst episode of some failed requests.
 struct ErrorCause {
   std::vector<summary::Cause> reasons;
   std::optional<summary::Limit> limit;
@@ -59,7 +59,7 @@ struct Mode {
     bool default_rate;
     double per_year;
     Names nodes{};
-    Names targets{};  ///< as of its FailureMode
+    Names targets{};  ///< See FailureMode::targets.
     FAULTLINE_FIELDS(outage, transient, count, mtbf, mttr, default_rate, per_year, nodes, targets)
   };
   std::string name, kind = "overlap";
@@ -124,15 +124,15 @@ struct Year {
   std::vector<Judged> expectations;
   FAULTLINE_FIELDS(scenario, seed, downtime, without_failures, managed, cost, drills, metrics)
 
-  // What it takes for granted.
+  // These members hold the assumptions.
   ResilienceSettings settings;
-  summary::Guesses guesses;  ///< that it rests on
+  summary::Guesses guesses;  ///< The estimate depends on these guesses.
   Names failover_assumptions;
   Measured missed_deadline;  ///< unknown if no answer came too late
   bool imported = false, has_cache = false;
   Names left_out;                                          ///< keys of the scenario
-  std::size_t run_expectations = 0;                        ///< which only `run` judges
-  std::vector<std::pair<std::string, double>> mean_rates;  ///< of workloads whose rate varies
+  std::size_t run_expectations = 0;                        ///< Only `run` checks these.
+  std::vector<std::pair<std::string, double>> mean_rates;  ///< These workloads have a varying rate.
 };
 
 /// Ranks the modes that a survey of `scenario` has measured, and adds all that follows from them.

@@ -13,7 +13,7 @@ from .cpu import SIZES, Server, pinned
 from .lab import BenchError, Lab, find_program, version_of, wait_for
 from .proxy import LOOPBACK
 
-CONNECTIONS = 10  # of each load generator
+CONNECTIONS = 10  # Each load generator opens this many.
 ROWS = 2000
 STORE_MIX = {"get": 0.8, "put": 0.2}
 

@@ -28,7 +28,7 @@ LATENCY_LOADS = [
 WRITES, READS = constant("put", 2.5, 1, 17), constant("get", 53, 1.5, 17)
 REAL_KILLS, SIMULATED_KILLS = 25, 200
 PROBE_RATE = 40  # puts a second at each surviving member
-MINORITY_LOAD = [Request(3, "put"), Request(3, "get")]  # 3 s after the cut, no leader is left
+MINORITY_LOAD = [Request(3, "put"), Request(3, "get")]  # No leader is left 3 s into the partition.
 
 
 class Cluster:

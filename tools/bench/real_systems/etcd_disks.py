@@ -28,7 +28,7 @@ ETCD = INSTALLED / "conda/bin/etcd"
 class Case:
     name: str
     fsyncs: dict[int, float]  # seconds, by slow member; 0 is the leader
-    rate: float  # of puts, and of gets, at each member
+    rate: float  # Each member gets this rate of puts, and of gets.
     seconds: float
     cause: str = ""
 

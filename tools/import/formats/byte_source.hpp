@@ -10,7 +10,7 @@
 
 namespace faultline::traces {
 
-/// Of a span, a resource or any other value that is held in memory whole.
+/// This limits a span, a resource or any other value that is held in memory whole.
 inline constexpr std::size_t max_record_bytes = 16'000'000;
 /// Applies once more than `max_record_bytes` are unpacked.
 inline constexpr int max_compression_ratio = 300;
@@ -58,7 +58,7 @@ class ByteSource {
   std::unique_ptr<gzFile_s, int (*)(gzFile)> file_;  ///< zlib reads other files as they are
   std::array<char, 16'384> block_{};
   std::string_view ahead_;
-  int status_ = Z_OK;  ///< of the last read
+  int status_ = Z_OK;  ///< The last read returned this.
   bool exhausted_ = false;
   std::size_t token_bytes_ = 0;
   char last_byte_ = 0;

@@ -11,7 +11,7 @@ namespace faultline::traces {
 struct AutoscalerSpec {
   std::int64_t min_replicas = 1;
   std::int64_t max_replicas = 1;
-  std::optional<double> cpu_target;  ///< as a fraction of the CPU request
+  std::optional<double> cpu_target;  ///< It is a fraction of the CPU request.
 };
 
 /// A Deployment, StatefulSet or the like, or a service of Compose.
@@ -20,12 +20,12 @@ struct DeployedService {
   bool in_kubernetes = false;
   std::string name_space;
   std::string service_name;        ///< if it declares one for OpenTelemetry
-  std::string service_namespace;   ///< likewise
+  std::string service_namespace;   ///< It is declared in the same way.
   std::vector<std::string> hosts;  ///< the Services that select it, or its host names in Compose
   /// What traces may call it, the most reliable first: OTEL_SERVICE_NAME, its name, its labels, and
   /// the Services that select it.
   std::vector<std::string> aliases;
-  std::optional<std::int64_t> replicas;  ///< none if the file cannot tell, as of a DaemonSet
+  std::optional<std::int64_t> replicas;  ///< A DaemonSet, for example, states none.
   std::optional<double> cpu_limit;       ///< cores of its main container
   std::optional<double> cpu_request;
   std::optional<double> startup_seconds;  ///< until its probes can first find it ready

@@ -9,7 +9,7 @@ namespace faultline::traces {
 std::optional<std::int64_t> parse_count(const YamlNode& value);
 /// "0.5" or "500m". Zero means no limit and gives nothing.
 std::optional<double> parse_cores(const YamlNode& value);
-/// "1m30s".
+/// Parses a duration such as "1m30s".
 std::optional<double> parse_seconds(const YamlNode& value);
 
 /// The value of `key` in OTEL_RESOURCE_ATTRIBUTES.

@@ -75,7 +75,7 @@ std::optional<double> parse_percent(const YamlNode& value) {
   return percent ? std::optional(static_cast<double>(*percent) / 100) : std::nullopt;
 }
 
-/// Of a metric of autoscaling/v2 or v2beta1.
+/// Returns the CPU target of a metric of autoscaling/v2 or v2beta1.
 std::optional<double> cpu_target_of(const YamlNode& metric, std::optional<double> request) {
   const YamlNode& resource = metric[metric["resource"] ? "resource" : "containerResource"];
   if (resource["name"].text() != "cpu") return std::nullopt;

@@ -9,9 +9,9 @@ namespace faultline::traces {
 
 /// The message for a file that starts with `head` and is not JSON. Empty if it is not recognised.
 std::string_view advice_on_bytes(std::string_view head);
-/// The same for an object that is no span.
+/// Like advice_on_bytes(), for a JSON object that is not a span.
 std::string_view advice_on_object(TapeValue object);
-/// The same for a span of a format that would be misread.
+/// Like advice_on_bytes(), for a span of a format that would be misread.
 std::string_view advice_on_span(TapeValue span);
 
 }  // namespace faultline::traces

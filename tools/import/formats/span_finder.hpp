@@ -10,7 +10,7 @@
 namespace faultline::traces {
 
 inline constexpr std::size_t max_trace_depth = 100;
-/// Of spans that stand before their resource or process, as those of one trace do in Jaeger.
+/// This limits the spans that precede their resource or process, as those of a Jaeger trace do.
 inline constexpr std::size_t max_waiting_bytes = 256'000'000;
 inline constexpr std::size_t max_service_name_bytes = 4096;
 
@@ -64,7 +64,7 @@ class SpanFinder {
   std::string_view advice_;
 
   // A group is an object with spans and their origins: OTLP's ResourceSpans or Jaeger's trace.
-  std::size_t group_depth_ = 0;                             ///< 0 outside a group
+  std::size_t group_depth_ = 0;                             ///< It is 0 outside a group.
   std::map<std::string, SpanOrigin, std::less<>> origins_;  ///< by process id; "" for all spans
   std::deque<WaitingSpan> waiting_;
   std::size_t waiting_bytes_ = 0;

@@ -106,7 +106,7 @@ TraceFileSummary read_trace_file(const std::string& path, const SpanSink& sink) 
       continue;
     }
     const ByteSource::Place place = source.last_place();
-    // An editor or a shell may have added a line break after the cut.
+    // An editor or a shell may have added a line break to a truncated file.
     if (source.exhausted() || (source.after_line_break() && !source.skip_space())) {
       return finder.finish(true);
     }

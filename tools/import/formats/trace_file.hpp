@@ -32,7 +32,7 @@ struct RawSpan {
   /// With OTLP's traceState as "w3c.tracestate", and Zipkin's remoteEndpoint as "peer.service",
   /// "network.peer.address" and "network.peer.port".
   std::vector<Attribute> attributes;
-  /// Of its resource or process. The address of Zipkin's localEndpoint is "ip".
+  /// The attributes of its resource or process. The address of Zipkin's localEndpoint is "ip".
   std::span<const Attribute> resource;
 };
 

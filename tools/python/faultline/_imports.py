@@ -12,7 +12,7 @@ from typing import Any
 VERSION = f"models run on Python {sys.version_info[0]}.{sys.version_info[1]}"
 # `copy` and `pickle` probe for Jython's package.
 STANDARD = {*sys.stdlib_module_names, "org", "faultline"}
-sources: dict[str, bytes] = {}  # of all models, by the file name in tracebacks
+sources: dict[str, bytes] = {}  # It has the files of all models, by their name in tracebacks.
 
 
 class IncompatibleModule(ModuleNotFoundError):

@@ -19,7 +19,7 @@ CONTAINERS = (MutableMapping, MutableSequence, MutableSet)
 OPERATORS = "__i(add|mul|or|and|sub|xor)__"
 MUTATORS = ("__(set|del)item__|(append|extend)(left)?|insert|remove|pop.*|clear|sort|reverse|add|"
             f"discard|.*update|setdefault|rotate|move_to_end|{OPERATORS}")
-IMMUTABLE_TYPE = 1 << 8  # of type.__flags__
+IMMUTABLE_TYPE = 1 << 8  # This is a bit of type.__flags__.
 # The objects on disks, by id. Those with slots allow no weak reference.
 stored: MutableMapping[int, object] = WeakValueDictionary()
 stored_with_slots: dict[int, object] = {}

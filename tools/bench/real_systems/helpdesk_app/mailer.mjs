@@ -17,7 +17,7 @@ async function mail(message) {
   }
 }
 
-await channel.purgeQueue(queue); // of the experiment before
+await channel.purgeQueue(queue);  // The previous experiment may have left messages.
 await channel.prefetch(settings.prefetch);
 await channel.consume(queue, mail);
 serve('mailer', []); // the open port shows that it is ready

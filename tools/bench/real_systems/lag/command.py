@@ -28,7 +28,7 @@ class System:
     preset: str
     pair: type[Pair]
     backlog: int  # small writes that calibrate
-    share: float  # of a core, for the throttled replica
+    share: float  # The throttled replica gets this share of a core.
     burst_rate: int
     steady_rate: int
     settings: Json = field(default_factory=dict)  # where the real set-up differs from the preset

@@ -21,7 +21,7 @@ GROUPS = PARTITIONS, DEGRADED, JAVA, BUSY, PREDICTED, HELD_OUT, BLIND = (
     "Partitions", "Degraded network", "Cassandra and Kafka", "Cassandra under load",
     "Predicted faults", "Held-out faults", "Blind test of Cassandra and Kafka")
 ON_REQUEST = HELD_OUT, BLIND  # these run only if --faults names them, and cannot fail
-SHARED_KEYS = 40  # of Cassandra's clients
+SHARED_KEYS = 40  # Cassandra's clients share this many keys.
 
 
 @dataclass(frozen=True)
@@ -36,7 +36,7 @@ class System:
     reads_own: bool = False  # every other read is of the client's own key, which shows dirty reads
     reads_replicas: bool = False
     rate: int = 10  # writes a second of each client, and as many reads
-    timeout: int = DEADLINE  # of the client library
+    timeout: int = DEADLINE  # This is the client library's timeout.
     clients: str = CLIENTS  # their sites
     start_seconds: int = 0  # until a restarted JVM is a replica; added to a simulated crash
 
@@ -50,7 +50,7 @@ class Fault:
     name: str
     # "pause", "stop" and "kill" hit the processes at the sites in `victims`.
     action: Literal["cut", "cut one way", "loss", "pause", "stop", "kill", "add shard"]
-    # The hosts on each side of a cut. In a cut of one way, the first side receives but cannot send.
+    # The hosts on each side of a partition. In a one-way partition, the first side cannot send.
     sides: tuple[tuple[str, ...], ...] = ()
     # The clients that a new leader can serve; none if the first leader keeps its majority.
     survivors: str = ""

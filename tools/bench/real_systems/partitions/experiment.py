@@ -108,7 +108,7 @@ class Experiment:
         for measured, (system, clients) in zip(self.systems, operations.items()):
             (folder / f"{system}-operations.json").write_text(json.dumps(clients))
             kept, lost = set(), 0
-            if measured.cluster != "cassandra":  # whose keys are overwritten
+            if measured.cluster != "cassandra":  # Cassandra's keys are overwritten.
                 kept = set(map(int, cluster.ask(system, "keys").split()))
                 lost = sum(each.kind == "put" and not each.error and each.key not in kept
                            for client in clients.values() for each in client)

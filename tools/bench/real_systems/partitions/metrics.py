@@ -119,7 +119,7 @@ def cassandra_values(history: History, fault: Fault, system: System) -> Values:
         values[f"last timeout {side} s"] = max(
             (each.start for each in during if each.end - each.start > DEADLINE), default=0)
         written.append({each.key for each in writes if not each.error})
-    if fault.sides == MINORITY:  # of each key that both sides wrote, one side's last write loses
+    if fault.sides == MINORITY:  # If both sides wrote a key, one side's last write loses.
         values["discarded writes"] = len(written[0] & written[1])
     values["stale after repair s"] = max([0, *(each.start - history.healed for each in stale)])
     values["recovery s"] = max([0, *(each.start - history.healed for each in operations
