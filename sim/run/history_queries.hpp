@@ -34,7 +34,7 @@ inline bool has_writes(const RunHistory& history, std::span<const std::uint16_t>
   return false;
 }
 
-/// The only operation that can have written `value`; `nobody` for nil and for what is no id + 1.
+/// The only operation that can have written `value`. It is `nobody` unless `value` is an ID plus 1.
 inline OperationId writer_of(const RunHistory& history, Value value) {
   return value == nil || value > history.operations.size() ? nobody
                                                            : static_cast<OperationId>(value - 1);

@@ -28,7 +28,7 @@ class InvariantWatch {
   struct Member {
     const Service* service = nullptr;  ///< null for a client
     const ServiceView* group = nullptr;
-    const Node* node = nullptr;  ///< that `invariants` was cast from
+    const Node* node = nullptr;  ///< `invariants` was cast from this node.
     const Invariants* invariants = nullptr;
   };
 

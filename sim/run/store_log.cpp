@@ -44,7 +44,7 @@ class RunStoreLog final : public StoreLog {
     if (spare) request.session = state.take_spare(request.session, sessions_);
     state.session(request.session).busy = true;
     request.token = state.tokens.find(request.session, request.key);
-    // A lost write is a loss for the clients who caused it, even if a consumer made it later.
+    // A lost write counts against the clients that caused it, even if a consumer made it later.
     const bool has_origin = of_client || (cause && !request.reads());
     const auto origin = has_origin ? std::optional(cause->workload) : std::nullopt;
     OperationLog log(run_.world().queue, history_, derived_workload(store, origin));
@@ -148,9 +148,9 @@ class RunStoreLog final : public StoreLog {
   struct Session {
     bool busy = false;
     bool is_atomic = false;   ///< its current write is told exactly what it replaces
-    std::uint32_t owner = 0;  ///< of a spare: the session that it stands in for
+    std::uint32_t owner = 0;  ///< A spare session acts for this one.
     std::optional<OperationId> last_get{};
-    OperationId caused_by = 0;  ///< of that get
+    OperationId caused_by = 0;  ///< This request caused that get.
   };
   struct Watch {
     int caches = 0;

@@ -1,4 +1,4 @@
-// Which services of a run talk TCP, and what that has come to.
+// Decides which services of a run use TCP, and reports its retransmissions.
 #pragma once
 
 #include "sim/model/endpoint.hpp"
@@ -8,8 +8,8 @@ namespace faultline {
 
 class Run;
 
-/// To be called when the nodes exist, and no client yet. Null if TCP would make no difference,
-/// since the scenario loses no packet.
+/// Call this after the nodes are created and before any client is. Returns null if the scenario
+/// loses no packet, since TCP then makes no difference.
 TransportRef make_tcp_layer(const Run& run, World& world);
 
 /// The key "tcp" of a result; null if nothing was retransmitted.

@@ -26,12 +26,12 @@ std::string quantity(double value, const std::string& unit);
 std::string counted(double number, const std::string& noun);
 /// "a", "a and b", "a, b and c", "a, b, c and 4 more"
 std::string listed(std::vector<std::string> names, std::size_t max_names = 4);
-/// "read your writes" of "read_your_writes"
+/// Turns "read_your_writes" into "read your writes".
 std::string in_words(std::string name);
 /// With a capital letter and a full stop, unless it is empty.
 std::string sentence(std::string text);
 
-/// "reads" of "get", "writes" of "put"; otherwise as "scan operations".
+/// Returns "reads" for "get", "writes" for "put", and otherwise names such as "scan operations".
 std::string operations_of_kind(const std::string& kind);
 /// Whether an entry of a result's faults, of this kind, comes from "changes".
 inline bool is_change(const std::string& kind) {

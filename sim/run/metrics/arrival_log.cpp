@@ -47,7 +47,7 @@ std::size_t first_intended_at(const ArrivalLog& operations, Time instant) {
   }
   log = std::make_unique<ArrivalLog>(limit);
   std::vector<SpillVector<LoggedArrival>::Iterator> heads;
-  using Next = std::pair<Time, std::size_t>;  // with its run
+  using Next = std::pair<Time, std::size_t>;  // The second member is the index of its run.
   std::priority_queue<Next, std::vector<Next>, std::greater<>> queue;
   for (std::size_t first = 0; first < size; first += limit) {
     heads.emplace_back(runs.items, first);

@@ -1,5 +1,5 @@
 // The operations of a workload in the order in which they were to start, reduced to what outages
-// and warm-up detection look at. Of a large run they lie in a temporary file.
+// and warm-up detection look at. A large run keeps them in a temporary file.
 #pragma once
 
 #include <cstdint>
@@ -50,12 +50,12 @@ struct ArrivalRange {
 };
 /// The operations that were to start in [from, to).
 ArrivalRange intended_in(const ArrivalLog& operations, Time from, Time to);
-/// Of the operations that were over before `completed_by`; 0 if none was.
+/// Returns the failed share of the operations that ended before `completed_by`, or 0 if none did.
 /// An answer that took longer than `stalled` counts as a failure.
 double failure_share(const ArrivalLog& operations, ArrivalRange range, Time completed_by,
                      Duration stalled = Duration::max());
 
-/// What a workload's operations include at all, so that nobody searches them for what is absent.
+/// Which operations a workload has, so that searches for absent ones can be skipped.
 struct ArrivalSummary {
   std::vector<std::uint8_t> groups;  ///< by kind, then by region: 1 if there is such an operation
   bool all_served = true;

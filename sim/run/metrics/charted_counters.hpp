@@ -10,7 +10,7 @@ namespace faultline {
 
 class ChartedCounters {
  public:
-  /// `figures` must outlive it.
+  /// `figures` must outlive this object.
   explicit ChartedCounters(const Figures& figures);
 
   void count(const EventKind& kind, std::uint64_t number) {
@@ -18,7 +18,7 @@ class ChartedCounters {
     const std::size_t position = interval_.figures->position(kind);
     if (position < interval_.counts.size()) interval_.record(position, number);
   }
-  /// That of the current interval. Its counts keep their addresses.
+  /// Returns the tally of the current interval. Its counts keep their addresses.
   EventTally& tally() { return interval_; }
   /// Adds the rows of the interval that began `at`, and begins the next.
   void close_interval(Time at, Duration length, const std::string& service, Series& series);

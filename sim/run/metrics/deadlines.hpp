@@ -1,5 +1,5 @@
-// Decides how long each request may take and still count as served. Every count of availability
-// asks here, so that a request counts alike in its phase, in the whole run and in the time series.
+// Decides how long each request may take and still count as served. All availability metrics use
+// it, so a request counts the same in its phase, in the whole run and in the time series.
 #pragma once
 
 #include <algorithm>
@@ -13,7 +13,7 @@ namespace faultline {
 /// An answer that comes later than this does not count as served, however long the client waits.
 inline constexpr Duration default_deadline = std::chrono::seconds(5);
 
-/// The requests of one kind, of one region or side, of both, or all.
+/// Selects requests by kind, by region or side, or by both.
 struct RequestFilter {
   std::optional<OperationKind> kind{};
   std::optional<std::uint16_t> region{};
@@ -25,7 +25,6 @@ struct RequestFilter {
   }
 };
 
-/// The deadlines of one workload.
 struct Deadlines {
   /// An outage of this group lasted until a phase ended. Its waiting requests were not served,
   /// since only the end of the fault, or of the load, released them.

@@ -14,7 +14,7 @@ class HopTree : public SpanTree {
  public:
   using SpanTree::SpanTree;
 
-  /// Adds to `on_path` of the span's service, and of those behind it, up to `end`.
+  /// Adds the time up to `end` to `on_path` of the span's service and of the services behind it.
   void add_to_path(std::uint32_t id, Time end, std::vector<ServiceTimes>& services) const {
     const RequestSpan& span = spans_[id];
     if (span.arrived >= end) return;
@@ -24,7 +24,7 @@ class HopTree : public SpanTree {
     services[span.service].on_path += span.weight * seconds(own);
   }
 
-  /// Of a span that was answered.
+  /// Precondition: the span was answered.
   [[gnu::flatten]] void add_request(std::uint32_t id, ServiceTimes& times) const {
     const RequestSpan& span = spans_[id];
     const double own = seconds(
@@ -86,7 +86,7 @@ struct SampledOperation {
   OperationKind kind;
 };
 
-/// Of the operations whose rank lies within `margin` of `quantile`. `sample` ascends by latency.
+/// Averages the operations within `margin` of `quantile`. `sample` is sorted by latency.
 Waterfall waterfall_at(const HopTree& tree, const std::vector<SampledOperation>& sample,
                        double quantile, double margin) {
   double all = 0;

@@ -14,7 +14,7 @@ namespace faultline {
 
 /// Weighted sums, in seconds.
 struct ServiceTimes {
-  double requests = 0;    ///< that the service answered; the next three are of these
+  double requests = 0;    ///< The next three times cover these answered requests.
   double in_queue = 0;    ///< waiting for a thread, a core or a disk
   double in_service = 0;  ///< the rest of the time at the service, less `in_calls`
   double in_calls = 0;    ///< waiting for other services
@@ -55,7 +55,7 @@ struct LatencyBreakdown {
 
 using PhaseOfOperation = std::function<std::optional<std::size_t>(const Operation&)>;
 
-/// By the phase in which operations count; the last entry is of all phases.
+/// The result is indexed by the phase in which operations count. Its last entry covers all phases.
 std::vector<LatencyBreakdown> break_down_latency(const RunHistory& history,
                                                  std::span<const RequestSpan> spans,
                                                  const std::vector<Phase>& phases,

@@ -1,4 +1,4 @@
-// Who leads the replica groups of a service, by the nodes' own words.
+// Tracks which nodes claim to lead the replica groups of a service.
 #pragma once
 
 #include <cstddef>
@@ -17,21 +17,20 @@ class LeaderTracker {
   bool ever() const { return ever_; }
   /// The replica group of a node that has led.
   std::size_t group_of(EndpointId node) const { return groups_[service_.number_of(node)]; }
-  /// For how long since the last call some group had no leader. To be called before each change().
+  /// Returns how long some group had no leader since the last call. Call it before each change().
   Duration take_leaderless(Time now);
-  /// How many of `leading`, numbers of nodes, the worst group has: more than one, or else the
-  /// fewest.
+  /// Counts the `leading` nodes in the worst group: one with several leaders, or else the fewest.
   std::size_t leaders_of_worst_group(const std::vector<std::size_t>& leading);
 
  private:
   void find_groups();
 
   const Service& service_;
-  /// By number of the node. Those that hold the same keys have a leader together: all nodes of a
-  /// copy, as a rule. Empty before anybody leads.
+  /// The group of each node, by number. Nodes that hold the same keys share a leader. The list is
+  /// empty until a node leads.
   std::vector<std::size_t> groups_;
   std::vector<std::vector<EndpointId>> leaders_;  ///< by group
-  std::size_t without_ = 1;                       ///< groups that have none
+  std::size_t without_ = 1;                       ///< This many groups have no leader.
   Time accounted_{};
   bool ever_ = false;
 };

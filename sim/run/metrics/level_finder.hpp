@@ -1,4 +1,4 @@
-// Bad stretches (stretch_finder.hpp), divided where the share of bad operations changes, as when an
+// Divides bad periods (stretch_finder.hpp) where the share of bad operations changes, as when an
 // outage begins amid a trickle of failures. It is binary segmentation by the likelihood ratio.
 #pragma once
 
@@ -11,12 +11,12 @@ namespace faultline {
 
 struct BadLevel : BadStretch {
   Time onset{};            ///< when its first few bad operations had ended
-  bool continues = false;  ///< it is of the same stretch as the one before
+  bool continues = false;  ///< It belongs to the same period as the previous level.
 };
 
 class LevelFinder {
  public:
-  /// `interval`: of the run's time series.
+  /// `interval` is that of the run's time series.
   LevelFinder(double tolerated, Duration interval)
       : stretches_(tolerated, 2 * interval), tolerated_(tolerated), resolution_(interval / 8) {}
 

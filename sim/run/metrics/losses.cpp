@@ -82,7 +82,7 @@ class LossFinder {
     const auto found = ledger_.keys().find(write.key);
     return found != ledger_.keys().end() && found->second.last_conflict >= write.invoked;
   }
-  /// Of a write that only the final value of its key can account for.
+  /// Adds a write that only the final value of its key can account for.
   void add_unplaced(OperationId write, EndpointId node, Time at) {
     unplaced_.push_back({.at = at, .by = nil, .write = write, .node = node, .knew = true});
   }
@@ -209,7 +209,7 @@ class LossFinder {
     }
   }
 
-  /// Those that a write-back cache or a stand-in acknowledged.
+  /// Notes the writes that only a write-back cache or a hinted handoff acknowledged.
   void note_writes_never_held() {
     if (ledger_.keys().empty()) return;  // its nodes do not say what they hold
     OperationId id = 0;
@@ -277,7 +277,7 @@ class LossFinder {
     }
   }
 
-  /// The last writes of the chains that are gone.
+  /// Returns the last write of each chain that is lost.
   std::vector<LostWrite> judge_drops() {
     std::vector<LostWrite> heads;
     for (const Drop& drop : ledger_.drops()) {
@@ -322,7 +322,7 @@ class LossFinder {
     }
   }
 
-  /// What has won against the dropped write; nil if nothing was compared with it.
+  /// Returns the value that beat the dropped write, or nil if nothing was compared with it.
   Value winner_of(const Drop& drop, const Operation& write) const {
     if (drop.by == nil || drop.knew || !ledger_.has_leaders()) return drop.by;
     // A follower takes over its leader's data, whether the leader ever had this write or not.
@@ -420,7 +420,7 @@ class LossFinder {
     });
   }
 
-  /// Of what the head has replaced, only that is lost which is newer than what took its place.
+  /// Marks as lost the writes in the head's chain that are newer than the value that replaced it.
   void lose_chain(const LostWrite& head) {
     account_for(head.write, [&](OperationId id) {
       const Operation write = operation(id);
@@ -471,7 +471,7 @@ class LossFinder {
   std::vector<bool> accounted_ = std::vector<bool>(history_.operations.size());
   std::vector<bool> in_data_;  ///< by write: a final value rests on it
   FlatMap<Key, Value> final_;  ///< the newest that a replica holds
-  FlatMap<Key, Value> shown_;  ///< the same of those that run
+  FlatMap<Key, Value> shown_;  ///< Only running replicas count here.
   bool some_are_down_ = false;
   std::vector<Overwrite> open_;
   std::vector<Drop> unplaced_;

@@ -13,7 +13,7 @@
 namespace faultline {
 
 enum class Loss : std::uint8_t {
-  rolled_back,  ///< it gave way to an older value, or to none
+  rolled_back,  ///< An older value, or none, replaced it.
   discarded     ///< it lost a conflict with a write that a partition had kept from it
 };
 
@@ -21,11 +21,11 @@ struct LostWrite {
   Value value = nil;
   Value instead = nil;         ///< what took its place
   Time at{};                   ///< when its node failed or dropped it; never if no node ever had it
-  OperationId write = nobody;  ///< none if a plug-in has named a value that nobody wrote
+  OperationId write = nobody;  ///< It is `nobody` if a plug-in named an unwritten value.
   EndpointId node = no_endpoint;
   Loss how = Loss::rolled_back;
-  bool by_failure = false;  ///< and not by the order of versions
-  std::uint32_t phase = 0;  ///< in which it counts; set by the Recorder
+  bool by_failure = false;  ///< A failure lost it, and not the order of versions.
+  std::uint32_t phase = 0;  ///< The Recorder sets the phase in which it counts.
 };
 
 struct Losses {

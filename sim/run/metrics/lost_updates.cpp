@@ -26,7 +26,7 @@ class LostUpdateFinder {
     ScratchVector<OperationId> gets(std::size_t{1} << 20U);
     note_blind_writes(list_gets_of_updates(gets.items));
     std::size_t remaining = gets.items.size();
-    std::map<OperationId, OperationId> passed;  // the puts that nothing rests on, and their gets
+    std::map<OperationId, OperationId> passed;  // It maps the unused puts to their gets.
     std::set<Key> overwritten_unseen;           // by a blind write that no replica held
     for (auto id = static_cast<OperationId>(in_data_.size()); id-- > 0;) {
       const Operation put = operation(id);
@@ -56,7 +56,7 @@ class LostUpdateFinder {
   Operation operation(OperationId id) const { return history_.operations[id]; }
 
   /// A blind write is meant to end the chain of updates that it replaces. A transaction that timed
-  /// out counts as one, since nobody knows what it read.
+  /// out counts as one, since its reads are unknown.
   void note_blind_writes(const std::vector<bool>& has_basis) {
     const auto replaces = [&](OperationId by, OperationId replaced) {
       const Operation write = operation(by);

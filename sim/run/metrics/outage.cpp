@@ -21,7 +21,7 @@ Duration select_quantile(std::vector<Duration>& values, double p) {
   return values[static_cast<std::size_t>(rank)];
 }
 
-/// Of the operations that were served; none if none was.
+/// Returns a latency quantile of the served operations, or nothing if none was served.
 std::optional<Duration> latency_quantile(const ArrivalLog& operations, ArrivalRange range, double p,
                                          Time answered_by = never) {
   std::vector<Duration> latencies;
@@ -33,7 +33,7 @@ std::optional<Duration> latency_quantile(const ArrivalLog& operations, ArrivalRa
   return latencies.empty() ? std::nullopt : std::optional(select_quantile(latencies, p));
 }
 
-/// A stretch without any answer.
+/// A period without any answer.
 struct AnswerGap {
   Time from{};
   Time to{};
@@ -78,7 +78,7 @@ struct AnswerGap {
 /// How the operations fared that started right before and right after a gap.
 struct Surroundings {
   double harm_before = 0;      ///< the chance that one failed or was late
-  double harm_after = 0;       ///< likewise, up to the next fault
+  double harm_after = 0;       ///< The same chance after the gap, up to the next fault.
   Duration median_latency{0};  ///< the higher one
 };
 
@@ -130,7 +130,7 @@ Surroundings surroundings_of(const ArrivalLog& operations, const AnswerGap& gap,
               .value_or(Duration::zero())};
 }
 
-/// A gap in which operations failed or were late, and which of them suffered from it.
+/// A gap in which operations failed or were late, with the operations that it affected.
 struct SuspectGap {
   AnswerGap gap;
   Surroundings around;
@@ -152,8 +152,8 @@ struct SuspectGap {
   }
 };
 
-/// Gives `judge` the suspect gaps in order. A failure belongs to the gap in which its operation
-/// started, a late answer to each gap through which it was awaited.
+/// Calls `judge` for each such gap in order. A failure belongs to the gap in which its operation
+/// started, and a late answer to every gap through which the client waited.
 template <class Judge>
 void for_each_suspect_gap(const ArrivalLog& operations, Duration late,
                           std::span<const FaultSpan> faults, const Judge& judge) {
@@ -205,8 +205,8 @@ std::optional<Outage> outage_in(const SuspectGap& suspect, Duration late,
   return outage;
 }
 
-/// When clients were served again after a fault at `from`: at the end of the last outage or stretch
-/// of failed or stalled operations. None if not by `to`.
+/// Returns when clients were served again after a fault at `from`: at the end of the last outage or
+/// period of failed or stalled operations. Returns nothing if they were not by `to`.
 std::optional<Time> recovered_at(const ArrivalLog& operations, std::span<const Outage> outages,
                                  double tolerated, Duration late, Time from, Time to,
                                  bool next_fault, std::span<const Time> elections) {
@@ -220,7 +220,7 @@ std::optional<Time> recovered_at(const ArrivalLog& operations, std::span<const O
   StretchFinder finder(tolerated, std::chrono::seconds(1));
   for (std::size_t i = window.first; i < window.end; ++i) {
     const LoggedArrival operation = operations.items[i];
-    // What the next fault caught in flight is not this one's doing.
+    // Requests that the next fault caught in flight do not count against this one.
     const bool is_bad = !operation.served || operation.latency() > late + stall;
     if (!is_bad || operation.completed < to || !next_fault || operation.intended < to - late) {
       finder.add(operation.intended, is_bad);
@@ -245,7 +245,7 @@ std::optional<Time> recovered_at(const ArrivalLog& operations, std::span<const O
 }
 
 Duration late_among_first(const ArrivalLog& operations, std::size_t size) {
-  constexpr std::size_t max_sample = 500;  // of each part
+  constexpr std::size_t max_sample = 500;  // This limit applies to each part.
   const std::size_t parts = std::clamp<std::size_t>(size / 20, 4, 32);
   std::multimap<double, Duration> by_failures;
   for (std::size_t part = 0; part < parts; ++part) {

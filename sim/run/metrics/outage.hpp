@@ -1,8 +1,8 @@
 // Outages and recovery, as clients saw them.
 //
-// An outage is a stretch in which operations were waiting or failing and none was answered. It runs
+// An outage is a period in which operations were waiting or failing and none was answered. It runs
 // from the start of the first operation that suffered to the next answer, or to the last failure if
-// that came earlier: time in which nobody asked is no evidence of anything.
+// that came earlier: time in which no client asked is no evidence of anything.
 #pragma once
 
 #include <chrono>

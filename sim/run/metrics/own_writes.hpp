@@ -1,5 +1,4 @@
-// Whether the sessions of a workload with "read_after_write" saw their own writes, and those of
-// one with "read_again" what they had read before.
+// Checks read-your-writes for "read_after_write", and monotonic reads for "read_again".
 #pragma once
 
 #include <cstdint>

@@ -12,10 +12,10 @@ namespace {
 
 constexpr double min_peak_over_mean = 1.1;
 constexpr double near_peak = 0.9;
-// The fewest requests of a peak. Among recorded ones chance makes peaks too: by 5 % at 400.
+// A peak needs this many requests. Recorded ones also peak by chance, by 5 % at 400.
 constexpr double min_peak_requests = 50;
 constexpr double min_recorded_requests = 400;
-constexpr double min_peak_deviations = 5;  // of a Poisson count
+constexpr double min_peak_deviations = 5;  // These are standard deviations of a Poisson count.
 
 bool has_recorded_requests(const WorkloadSettings& workload) {
   const auto* trace = std::get_if<TraceArrivals>(&workload.arrivals);
@@ -73,7 +73,7 @@ std::vector<OfferedTotal> offered_totals(const Scenario& scenario, Duration inte
 /// The positions of the totals between which the peak lies. Precondition: there are `enough`.
 std::pair<std::size_t, std::size_t> find_peak(const std::vector<OfferedTotal>& totals,
                                               double enough) {
-  std::vector<std::size_t> ends;  // of the shortest window with enough requests, from each total
+  std::vector<std::size_t> ends;  // Each total begins a shortest window with enough requests.
   std::vector<double> rates;
   for (std::size_t from = 0, to = 0;; ++from) {
     while (to < totals.size() && totals[to].requests - totals[from].requests < enough) ++to;
@@ -84,7 +84,7 @@ std::pair<std::size_t, std::size_t> find_peak(const std::vector<OfferedTotal>& t
   const double highest = std::ranges::max(rates);
   const double lowest = near_peak * highest;
   std::size_t first = 0;
-  while (rates[first] < (1 - 1e-9) * highest) ++first;  // of equal peaks, however they are rounded
+  while (rates[first] < (1 - 1e-9) * highest) ++first;  // The first of equal peaks wins.
   std::size_t last = first;
   while (first > 0 && rates[first - 1] >= lowest) --first;
   while (last + 1 < rates.size() && rates[last + 1] >= lowest) ++last;

@@ -16,7 +16,7 @@ class ReasonLog {
     std::uint32_t service = 0;
     const Reason* reason = nullptr;
     std::uint64_t count = 0;
-    // Of the last of them:
+    // These members describe the last of the events.
     Time at{};
     EndpointId node{};
     std::uint64_t number = 0;

@@ -253,7 +253,7 @@ Obstacle RequestSampler::obstacle_at(const Inquiry& inquiry, EndpointId peer) co
   return world_.endpoint(peer).node()->obstacle(inquiry);
 }
 
-/// What a name, or one behind it, has to do with a request to a node that is out of reach.
+/// Finds out whether a name, or one behind it, directed a request to an unreachable node.
 Obstacle RequestSampler::stale_address(const Inquiry& inquiry, std::uint32_t name) const {
   const Service& service = *deployed_[name];
   if (service.resolver() == nullptr) return {};
@@ -266,7 +266,7 @@ Obstacle RequestSampler::stale_address(const Inquiry& inquiry, std::uint32_t nam
   return {};
 }
 
-/// Who sent a request to a node that is out of reach: a name, a balancer, or the caller itself.
+/// Finds what sent a request to an unreachable node: a name, a balancer, or the caller itself.
 Obstacle RequestSampler::misdirection(const Inquiry& inquiry, OperationId operation) const {
   const std::size_t caller = index_of(inquiry.client);
   const bool is_service = caller < services_.size();

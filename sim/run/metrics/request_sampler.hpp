@@ -36,11 +36,11 @@ struct RequestSpan {
   Time replied = never;
   Time returned = never;  ///< `never` also if the sender had stopped waiting
   Duration waited{0};     ///< for threads, cores and disks, summed over the service's nodes
-  Duration busy{0};       ///< on cores and disks, likewise
+  Duration busy{0};       ///< The same sum for the time on cores and disks.
   Duration held{0};       ///< at the sender, before it left
   std::uint16_t waits = 0;
-  Error error = Error::none;  ///< of its reply
-  bool paused = false;        ///< the receiver was, when it was sent
+  Error error = Error::none;  ///< The reply carried this error.
+  bool paused = false;        ///< The receiver was paused when the request was sent.
   bool has_peers = false;     ///< its node asked others of its service, or waited for one
 };
 
@@ -68,13 +68,13 @@ struct BlockedAttempt {
   std::uint32_t weight = 1;
   Time from{};
   Time to = never;
-  bool last = true;                    ///< of its call
-  const char* state = "";              ///< of the obstacle's node
+  bool last = true;                    ///< It is the last attempt of its call.
+  const char* state = "";              ///< This is the state of the obstacle's node.
   bool is_usual = false;               ///< the obstacle is a disk that is as slow as ever
-  std::uint32_t other_slow_disks = 0;  ///< of a disk stall: among that node's peers
+  std::uint32_t other_slow_disks = 0;  ///< In a disk stall, this many peers are slow too.
   EndpointId silent = no_endpoint;     ///< the node that it was sent to, if that was out of reach
   const char* silent_state = "";
-  bool is_misdirected = false;  ///< that is its obstacle, and no store has said more
+  bool is_misdirected = false;  ///< That node is the obstacle, and no store named another.
 };
 
 class RequestSampler : public MessageObserver {
@@ -83,8 +83,8 @@ class RequestSampler : public MessageObserver {
   /// Further waits of a span count as unexplained time.
   static constexpr std::size_t max_waits_per_span = 512;
 
-  /// `services`: of each node, by endpoint; clients come after all nodes. `next` sees every message
-  /// as if it were the only observer, and must number them below 2^32; it may be null.
+  /// `services` has each node's service, by endpoint. Clients follow the nodes. `next` sees every
+  /// message as if it were the only observer, and must number them below 2^32; it may be null.
   RequestSampler(const World& world, const RunHistory& history, std::vector<std::uint32_t> services,
                  CallCounter calls, MessageObserver* next)
       : world_(world),
@@ -112,16 +112,15 @@ class RequestSampler : public MessageObserver {
   void failed(std::uint64_t number, Error error) override;
   std::uint32_t inquire(const Inquiry& inquiry, EndpointId peer) override;
   void end_attempt(std::uint32_t number, bool last) override;
-  /// `of_store`: by service, whether its nodes are the replicas or the routers of a store.
+  /// `of_store` says for each service whether its nodes are the replicas or routers of a store.
   void watch_obstacles(const Scenario& scenario, std::span<const std::unique_ptr<Service>> services,
                        std::vector<bool> of_store, Time from);
 
   const std::vector<RequestSpan>& spans() const { return spans_; }
-  /// In the order in which they began.
+  /// These two lists are in order of their start.
   const std::deque<RequestWait>& waits() const { return waits_; }
-  /// Likewise.
   const std::deque<BlockedAttempt>& blocked() const { return blocked_; }
-  /// Of all requests, sampled or not.
+  /// The counter has all requests, sampled or not.
   const CallCounter& calls() const { return calls_; }
 
  private:

@@ -23,7 +23,7 @@ std::string link_between(const Topology& topology, std::uint32_t from, std::uint
 
 }  // namespace
 
-/// Of the samples of one site.
+/// The sum of the samples of one site.
 struct ResourceSeries::SiteSum {
   double capacity = 0;
   double utilisation = 0;

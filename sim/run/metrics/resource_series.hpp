@@ -29,8 +29,8 @@ inline constexpr OwnerId no_owner = ~OwnerId{0};
 /// The resources of one kind at all nodes of one owner.
 struct ResourceKey {
   const ResourceKind* kind = nullptr;
-  OwnerId of = no_owner;  ///< none of a link
-  OwnerId to = no_owner;  ///< the service whose calls they limit; of a link, its number
+  OwnerId of = no_owner;  ///< A link has no owner.
+  OwnerId to = no_owner;  ///< They limit calls to this service. For a link, this is its number.
 
   auto rank() const { return std::tuple(kind != nullptr ? kind->name : "", of, to); }
   friend bool operator==(const ResourceKey& a, const ResourceKey& b) {
@@ -39,21 +39,21 @@ struct ResourceKey {
   friend bool operator<(const ResourceKey& a, const ResourceKey& b) { return a.rank() < b.rank(); }
 };
 
-/// What they did in some intervals.
+/// The usage of those resources over some intervals.
 struct ResourceUsage {
   ResourceKey key;
   double capacity = 0;     ///< at the busiest node; 0 if it has none
-  double utilisation = 0;  ///< at the busiest node; of a host's device, by all who share it
+  double utilisation = 0;  ///< This is the busiest node's. A host's device counts all its users.
   std::size_t on = 0;      ///< nodes that are saturated, or else within 10 % of the busiest
   std::size_t out_of = 0;
   double elsewhere = 0;  ///< the mean utilisation of the other nodes
   double waiting = 0;    ///< on average, at all nodes together
   std::uint64_t refused = 0;
-  OwnerId largest_user = no_owner;     ///< of the busiest host
+  OwnerId largest_user = no_owner;     ///< This owner uses the busiest host most.
   std::vector<OwnerId> shared_with{};  ///< others with a tenth or more of its use
   EndpointId node = no_endpoint;       ///< the busiest; a link has none
 
-  /// One without a capacity is saturated if somebody always waits for it.
+  /// A resource without a capacity is saturated if some request always waits for it.
   bool saturated(double from = saturation) const {
     return capacity > 0 ? utilisation >= from : waiting >= 1;
   }
@@ -72,7 +72,7 @@ class ResourceSeries {
   void close_interval();
 
   Duration interval() const { return interval_; }
-  /// Those that lie within the time; if none does, those that touch it.
+  /// Returns the intervals within the time, or if there are none, those that touch it.
   Intervals between(Time from, Time to) const;
   /// The busiest first.
   std::vector<ResourceUsage> usage(const Intervals& intervals) const;
@@ -89,7 +89,7 @@ class ResourceSeries {
     return {resource.kind, owner_of(resource.node), owner_of(resource.peer)};
   }
   const std::string& link_name(const ResourceKey& link) const { return link_names_[link.to]; }
-  /// Of the resources that were ever contended, at up to `max_nodes_in_rows` nodes each.
+  /// Returns rows for the resources that were ever contended, at up to `max_nodes_in_rows` nodes.
   Series rows() const;
 
  private:
@@ -116,11 +116,11 @@ class ResourceSeries {
     double busy = 0;
     double waiting = 0;
     std::uint64_t refused = 0;
-    double backlog = 0;  ///< of a wire, whose time is booked when a message is sent
+    double backlog = 0;  ///< A wire's time is booked when a message is sent.
   };
   struct NodeState {
     const Endpoint* endpoint;
-    const std::vector<std::uint32_t>* joined = nullptr;  ///< KeyLayout::owners; null of a client
+    const std::vector<std::uint32_t>* joined = nullptr;  ///< See KeyLayout::owners.
     std::uint32_t shard = 0;
     ResourceUse use{};
     Bytes sent = 0;
@@ -143,7 +143,7 @@ class ResourceSeries {
   Duration interval_;
   std::vector<OwnerId> owners_;                 ///< by endpoint
   std::vector<std::size_t> node_count_;         ///< by owner
-  std::vector<const Endpoint*> regular_nodes_;  ///< of all services, without their spares
+  std::vector<const Endpoint*> regular_nodes_;  ///< It excludes spare nodes.
   /// Each interval has the regular nodes that were down, and for which share of it.
   std::vector<std::map<EndpointId, double>> down_;
   std::vector<std::string> service_names_;
@@ -154,7 +154,7 @@ class ResourceSeries {
   std::vector<std::array<Totals, 3>> host_totals_;  ///< by host: cores, disk, uplink
   std::vector<std::string> link_names_;
   std::map<std::string, std::uint32_t> link_sites_;
-  std::vector<std::vector<Sample>> samples_;               ///< by interval; none of idle sites
+  std::vector<std::vector<Sample>> samples_;               ///< Idle sites have no samples.
   std::set<std::pair<std::size_t, HostId>> full_uplinks_;  ///< interval and host
   std::multimap<std::size_t, std::uint32_t> full_links_;   ///< by interval: sites
 };

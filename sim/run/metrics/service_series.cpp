@@ -20,7 +20,7 @@ void ServiceLoadSeries::close_interval(Time at, Duration length, Series& series)
     for (Node& node : nodes_) node.behind = {};
   }
   std::uint64_t requests = 0;
-  Duration cpu{0};  // of the service's nodes on one host
+  Duration cpu{0};  // This sums the service's nodes on one host.
   Duration disk{0};
   Utilisations shown{};
   for (std::size_t i = 0; i < nodes_.size(); ++i) {

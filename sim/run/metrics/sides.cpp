@@ -29,7 +29,7 @@ namespace {
     std::size_t served = 0, failed = 0;
   };
   struct Streak {
-    Served before;  ///< of its region
+    Served before;  ///< These are the counts of its region.
     std::size_t requests = 0;
   };
   const std::size_t kinds = known_operation_kinds();

@@ -38,9 +38,9 @@ class SpanTree {
   /// By operation.
   SpanIds roots() const { return children(spans_.size()); }
 
-  /// Walks back from `to` to `from` along the `calls` that were being waited for: of parallel ones,
-  /// that which returned last. Gives each, and the end of the wait for it, to `visit`; returns the
-  /// time in which none was waited for.
+  /// Walks back from `to` to `from` along the awaited `calls`. Among parallel calls it follows the
+  /// last to return. Passes each call and the end of its wait to `visit`, and returns the time in
+  /// which no call was awaited.
   template <class Visitor>
   Duration walk_critical_path(SpanIds calls, Time from, Time to, Visitor visit) const {
     Duration own{0};

@@ -1,6 +1,6 @@
-// Finds the stretches of time in which too many operations were bad: failed, slow or stale.
+// Finds the periods in which too many operations were bad: failed, slow or stale.
 //
-// It is Page's CUSUM. A stretch begins with a bad operation, and ends where the excess of bad ones
+// It is Page's CUSUM. A period begins with a bad operation, and ends where the excess of bad ones
 // over a tolerated share peaks, once the calm after that peak is too long to be chance.
 #pragma once
 
@@ -19,7 +19,7 @@ struct BadStretch {
   Time to{};    ///< the last
   std::uint64_t operations = 0;
   std::uint64_t affected = 0;
-  double excess = 0;     ///< of affected operations over the tolerated share
+  double excess = 0;     ///< This many more operations were affected than is tolerated.
   bool ongoing = false;  ///< too few operations followed to tell that it is over
 
   double share() const { return static_cast<double>(affected) / static_cast<double>(operations); }
@@ -27,7 +27,7 @@ struct BadStretch {
 
 class StretchFinder {
  public:
-  /// A calm that is shorter than `min_gap` ends no stretch.
+  /// A calm shorter than `min_gap` does not end a bad period.
   StretchFinder(double tolerated, Duration min_gap) : tolerated_(tolerated), min_gap_(min_gap) {}
 
   /// Operations come in order of time.
@@ -57,7 +57,7 @@ class StretchFinder {
       operations_ = affected_ = 0;
     }
   }
-  /// Whether several more would have been bad by now, had the stretch gone on.
+  /// Whether several more operations would have been bad by now, had the bad period gone on.
   bool calm_is_certain() const {
     const BadStretch& open = stretches_.back();
     return open.share() * static_cast<double>(operations_ - open.operations) >=
@@ -76,7 +76,7 @@ class StretchFinder {
 
   double tolerated_;
   Duration min_gap_;
-  std::uint64_t operations_ = 0;  ///< since the open stretch began; 0 if none is open
+  std::uint64_t operations_ = 0;  ///< It counts within the open period, and is 0 if none is open.
   std::uint64_t affected_ = 0;
   Time last_{};
   std::vector<BadStretch> stretches_;

@@ -98,7 +98,7 @@ void WriteLedger::received(Time at, EndpointId node, Key key, Value value) {
     add(hinted_, write);
   } else if (copy.write != write) {
     add(held_, write);
-    // A late copy of a write that has lost its conflict may meet a fresh write. It stays lost.
+    // A late duplicate of a write that lost its conflict may meet a fresh write. It stays lost.
     if (has(beaten_, write)) return;
     if (at <= history_.operations[copy.write].completed) {
       overwrites_.push_back({copy.write, write});

@@ -56,7 +56,7 @@ class WriteLedger {
   /// Beyond `max_in_memory` records of a kind, they are kept in a temporary file.
   WriteLedger(const RunHistory& history, std::size_t max_in_memory);
 
-  // As of Observer.
+  // These mirror the methods of Observer.
   void holds(Time at, EndpointId node, Key key, Value value);
   void received(Time at, EndpointId node, Key key, Value value);
   /// A node in front of the service has taken a write, and will pass it on later.
@@ -125,7 +125,7 @@ class WriteLedger {
     std::uint32_t next;
     std::uint32_t incarnation = 0;
     OperationId write = no_write;
-    OperationId overwritten = no_write;  ///< by `write`
+    OperationId overwritten = no_write;  ///< `write` replaced this one.
   };
   struct NodeRecord {
     std::uint32_t incarnation = 0;

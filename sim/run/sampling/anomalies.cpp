@@ -39,7 +39,7 @@ class SuspectList {
 
 struct ReplayedKey {
   VersionCounter versions;
-  Version latest;                    ///< Of the established versions, its write began last.
+  Version latest;                    ///< This established version's write began last.
   OperationId updated_nil = nobody;  ///< as LiveVersion::updated
 };
 
@@ -149,7 +149,7 @@ class AnomalyFinder {
     auto basis = reads_of_updates_.extract({operation.session, operation.key});
     if (answer == endless) return;
     if (operation.part && basis) {
-      // Two updates of one version: a suspect for the levels of isolation.
+      // Two updates of one version may violate an isolation level.
       OperationId& rival = basis.mapped() ? basis.mapped()->updated : key.updated_nil;
       if (rival != nobody) overwritten_.offer({rival, id});
       rival = id;

@@ -24,8 +24,8 @@ struct Anomalies {
   std::vector<Suspect> suspects;             ///< the first, and others evenly spread over all
 };
 
-/// Of the operations of `workloads`, whose writes must write their own id + 1. `on_stale` is called
-/// for stale and for inverted reads, in order of invocation.
+/// Scans the operations of `workloads`, each of whose writes must store its ID plus one. `on_stale`
+/// is called for stale and for inverted reads, in order of invocation.
 Anomalies find_anomalies(const RunHistory& history, std::span<const std::uint16_t> workloads,
                          std::size_t max_suspects,
                          const std::function<void(const ReadStaleness&)>& on_stale);

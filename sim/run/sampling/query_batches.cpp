@@ -62,7 +62,7 @@ class QueryBatches {
     write.completed = read.completed;
   }
 
-  /// Judges the queries that were answered before `now`: later operations say nothing about them.
+  /// Checks the queries that were answered before `now`. Later operations cannot affect them.
   void judge_until(Time now) {
     const auto open =
         std::stable_partition(queries_.begin(), queries_.end(),
@@ -93,11 +93,11 @@ class QueryBatches {
     writes_.emplace(id, write);
   }
 
-  /// Of the writes of a row that were overwritten before `horizon`, only the one that was
-  /// established last still matters: it says since when its successor has been alone.
+  /// Forgets the writes that were overwritten before `horizon`, except each row's last established
+  /// one. That write shows since when its successor has been the only version.
   void forget_overwritten(Moment horizon) {
     struct Row {
-      Moment newest_call = beginning;  ///< of a write that was established before the horizon
+      Moment newest_call = beginning;  ///< Only writes established before the horizon count.
       Moment last_overwritten = beginning;
     };
     FlatMap<Key, Row> rows;
@@ -121,7 +121,7 @@ class QueryBatches {
   const std::function<void(const QueryAnswer&)>& on_answer_;
   std::map<OperationId, Operation> writes_;
   std::multimap<OperationId, Operation> read_early_;  ///< reads, by a write that began after them
-  std::vector<std::pair<OperationId, Operation>> queries_;  ///< not yet judged
+  std::vector<std::pair<OperationId, Operation>> queries_;  ///< These are not checked yet.
 };
 
 }  // namespace

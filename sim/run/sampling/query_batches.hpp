@@ -1,5 +1,5 @@
 // What the queries of a large run missed: the same as check/consistency/query_answers.hpp finds in
-// a history in memory. Queries are judged in batches, each with the writes that can still matter.
+// a history in memory. Queries are checked in batches, each with the writes that can still matter.
 #pragma once
 
 #include <cstdint>

@@ -97,7 +97,7 @@ class Sampler {
   }
 
   void scan() {
-    std::size_t weights = 1;  // of the window at the end of the history
+    std::size_t weights = 1;  // It starts with the weight of the last window.
     for (const SampleWindow& window : plan_.windows) weights += window.weight;
     const auto size_of = [&](std::size_t weight) {
       return std::max(min_window, plan_.budget / 2 * weight / weights);
@@ -140,7 +140,7 @@ class Sampler {
     by_key_total_ += added;
   }
 
-  /// What a suspect's session did to the key before shows which session guarantees it violates.
+  /// The session's earlier operations on the key show which session guarantees an anomaly violates.
   void follow_session(OperationId id, const Operation& operation) {
     const auto found = trails_.find(trail_of(operation));
     if (found == trails_.end()) return;
@@ -171,7 +171,7 @@ class Sampler {
     });
   }
 
-  /// Of the reads that were chosen so far; not of those that come along in a transaction.
+  /// Chooses the writers of the reads chosen so far, but not of reads that a transaction adds.
   void choose_writers() {
     const std::size_t end = order_.size();
     for (std::size_t place = 0; place < end && order_.size() < end + plan_.budget; ++place) {
@@ -187,7 +187,7 @@ class Sampler {
     copy.regions = history_.regions;
     copy.operations.reserve(order_.size());
     std::ranges::sort(order_);
-    std::size_t transaction = 0;  // the latest one in the copy
+    std::size_t transaction = 0;  // This is the latest one in the sample.
     OperationId transaction_end = 0;
     for (const OperationId id : order_) {
       const Operation operation = history_.operations[id];

@@ -33,10 +33,10 @@ struct SamplePlan {
 
 struct Sample {
   History history;
-  std::vector<OperationId> ids;  ///< of its operations in the run
+  std::vector<OperationId> ids;  ///< These are the operations' IDs in the run.
   std::uint64_t operations = 0;  ///< gets and puts
   bool complete = false;         ///< it has all gets and puts, so nothing was sampled
-  double key_fraction = 1;       ///< of the keys, which are followed through the run
+  double key_fraction = 1;       ///< This share of the keys is followed through the run.
 
   /// Makes the witnesses of a check of `history` name the operations of the run.
   void translate(CheckResult& result) const;
@@ -46,7 +46,7 @@ struct Sample {
 /// elections, and evenly through the run.
 SamplePlan plan_sample(const Run& run, std::size_t service);
 
-/// Of the gets, puts and transactions of `workloads`, in which `anomalies` were found.
+/// Samples the gets, puts and transactions of `workloads`, in which `anomalies` were found.
 Sample draw_sample(const RunHistory& history, std::span<const std::uint16_t> workloads,
                    const SamplePlan& plan, const Anomalies& anomalies);
 

@@ -15,14 +15,14 @@ class VersionCounter {
   struct Newer {
     std::uint32_t count = 0;
     Time since{};                ///< when the first of them was acknowledged
-    OperationId write = nobody;  ///< of that first one
+    OperationId write = nobody;  ///< This write made the first of them.
   };
 
   /// Calls of these two come in order of time. O(log n) on average, as are the others.
   void acknowledge(const Version& version, Time at);
   /// newer_than() will be asked about a version that was established now, until it is released.
   void watch(Moment established);
-  /// `established`: of a watched version, or `beginning` for nil.
+  /// `established` belongs to a watched version, or is `beginning` for nil.
   Newer newer_than(Moment established) const;
   void release(Moment established);
 

@@ -11,7 +11,7 @@ namespace faultline {
 
 /// A service as its clients see it.
 struct TracedPeer {
-  std::string name;    ///< of shards, that of their router
+  std::string name;    ///< Shards have the name of their router.
   std::string system;  ///< "postgresql", "kafka"; without a preset, the name of the model
   bool is_database = false;
   bool is_cache = false;  ///< a database whose commands show their keys

@@ -19,7 +19,7 @@ class ReplayPlanner {
   void choose(const std::vector<std::uint16_t>& workloads, bool follows, Time until) {
     const std::uint32_t service = plan_.service;
     FlatMap<Key, std::vector<OperationId>> by_key;
-    bool has_transactions = false;  // whose parts send no messages of their own
+    bool has_transactions = false;  // Their parts send no messages of their own.
     for (OperationId id = 0; id < history_.size(); ++id) {
       const Operation& each = history_[id];
       if (std::ranges::find(workloads, each.workload) == workloads.end()) continue;
@@ -76,7 +76,7 @@ class ReplayPlanner {
     return relevance;
   }
 
-  /// Of a write that was missed or lost `at` that time.
+  /// Rates a write that was missed or lost at time `at`.
   int relevance_of(const Operation& write, Time at) const {
     // Ordinary replication lag goes on during a fault, and rarely lasts this long.
     const bool outlasts_lag = at - write.completed > std::chrono::milliseconds(500);
@@ -103,7 +103,7 @@ class ReplayPlanner {
     const auto writer_of = [&](Value value) {
       return writers.contains(value) ? writers[value] : nobody;
     };
-    std::map<Value, const LostWrite*> last_lost;  // of those that one value replaced
+    std::map<Value, const LostWrite*> last_lost;  // It is keyed by the replacing value.
     OperationId newest_seen = nobody;  // the first read that returned the highest value so far
     for (const FollowedOperation& each : operations) {
       const Operation& operation = history_[each.id];
@@ -130,7 +130,7 @@ class ReplayPlanner {
       offer_lost_write(subject, *loss, writer_of(instead), readers[instead]);
   }
 
-  /// `witness`: of an inverted read, the earlier read that returned the unfinished write.
+  /// For an inverted read, `witness` is the earlier read that returned the unfinished write.
   void offer_stale_read(StoredKey subject, const FollowedOperation& stale, OperationId returned,
                         OperationId witness) {
     const Operation& read = history_[stale.id];

@@ -1,5 +1,5 @@
-// Chooses what a second run with the same seed traces: of each store one key, a stale read and a
-// lost write. Which of them are instructive is known only after the first run.
+// Chooses what a second run with the same seed traces: one key, a stale read and a lost write for
+// each store. Which ones are instructive is known only after the first run.
 #pragma once
 
 #include <array>
@@ -22,7 +22,7 @@ struct AnomalyExample {
   StoredKey subject;
   OperationId write = nobody;
   OperationId winner = nobody;        ///< the write that replaced a lost one
-  OperationId earlier_read = nobody;  ///< that returned the write before `read` missed it
+  OperationId earlier_read = nobody;  ///< It returned the write before `read` missed it.
   OperationId read = nobody;
   std::optional<LostWrite> loss{};
   Time from{};
@@ -36,7 +36,7 @@ struct AnomalyExample {
 
 struct FollowedOperation {
   OperationId id = nobody;
-  OperationId latest_write = nobody;  ///< of a read: the newest acknowledged before it began
+  OperationId latest_write = nobody;  ///< It is the newest write acknowledged before a read.
   bool anomalous = false;             ///< a stale read, or a lost write
 };
 
@@ -55,7 +55,7 @@ struct ReplayPlan {
   std::size_t store_count = 0;
   Time until = never;  ///< The key is followed so long.
   bool has_shards = false;
-  bool shows_mechanisms = false;  ///< and not only an example
+  bool shows_mechanisms = false;  ///< If false, only an example is shown.
 
   std::span<const StorePlan> stores() const { return std::span(slots).first(store_count); }
   /// By store, the stale read before the lost write.
@@ -66,8 +66,8 @@ struct ReplayPlan {
 ReplayPlan plan_replay(const Run& run, const Analysis& analysis, bool follows_key,
                        Time until = never);
 
-/// The end of the stretch that has the first fault, the main episode and the examples. It is
-/// `never` if that is most of the run, or if shards are drawn.
+/// The end of the period that has the first fault, the main episode and the examples. It is `never`
+/// if that is most of the run, or if shards are drawn.
 Time end_of_replay(const Run& run, const Analysis& analysis);
 
 }  // namespace faultline

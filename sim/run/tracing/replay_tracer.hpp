@@ -13,10 +13,10 @@ namespace faultline {
 struct TracedMessage : Departure {
   std::uint64_t number = 0;
   Time received = never;
-  OperationId operation = nobody;  ///< that led to it
+  OperationId operation = nobody;  ///< This operation caused it.
   bool kept = false;
   Time retransmitted = never;
-  Time received_late = never;  ///< of a reply that nobody waited for any more
+  Time received_late = never;  ///< A reply arrived then, after its caller gave up.
 };
 
 struct HeldVersion {
@@ -29,7 +29,7 @@ struct HeldVersion {
 struct NodeCondition {
   Time at{};
   std::string_view role;
-  std::size_t side = 0;  ///< of a network partition: the first node of its group that it reaches
+  std::size_t side = 0;  ///< In a partition, this is the first node of its group that it reaches.
 };
 
 /// The replicas of a key from a time on.
@@ -117,7 +117,8 @@ class ReplayTracer final : private Observer, private MessageObserver {
   std::map<std::uint64_t, TracedMessage> kept_;
   std::vector<std::pair<AnomalyExample, std::size_t>> examples_;  ///< with a count of messages
   FlatMap<OperationId, std::vector<std::uint64_t>> by_operation_;
-  std::map<std::pair<EndpointId, Key>, OperationId> last_write_;  ///< that a node was asked for
+  /// It has the latest write of each key that each node was asked for.
+  std::map<std::pair<EndpointId, Key>, OperationId> last_write_;
   std::multimap<OperationId, EndpointId> acknowledgers_;
   std::map<StoredKey, Versions> versions_;
   std::multimap<StoredKey, std::pair<Time, EndpointId>> hints_;

@@ -95,7 +95,7 @@ class KeyHistory {
     return versions;
   }
 
-  /// With the versions that it held at `times`, which are not empty.
+  /// Describes a node with the versions that it held at `times`, which must not be empty.
   Json node_json(EndpointId node, const std::set<Time>& times) const {
     const Topology& topology = run_.scenario().topology;
     const Host& host = topology.hosts[index_of(run_.world().endpoint(node).host())];
@@ -163,7 +163,7 @@ Json partitioning_json(const Scenario& scenario, std::size_t service) {
   return json;
 }
 
-/// ExampleDiagram chooses messages in order of importance, while there is room.
+/// ExampleDiagram chooses messages in order of importance, up to a limit.
 class ExampleDiagram {
  public:
   ExampleDiagram(const ReplayTracer& tracer, const AnomalyExample& example)
@@ -253,7 +253,7 @@ class ExampleDiagram {
  private:
   static constexpr std::size_t max_messages = 12;
 
-  /// Whether the write gave way to an earlier one, and no failure was needed for that.
+  /// Whether an earlier write won against this one, without any failure.
   bool is_lost_by_timestamp() const {
     const auto& lost = tracer_.run().recorder().losses(example_.subject.service).writes;
     return std::ranges::any_of(lost, [&](const LostWrite& each) {

@@ -15,7 +15,7 @@ namespace {
 
 constexpr Duration sequence_lookback = std::chrono::seconds(10);
 constexpr std::size_t max_sequence_faults = 16;
-constexpr std::size_t max_own_messages = 36;   ///< of each operation
+constexpr std::size_t max_own_messages = 36;   ///< This limit applies to each operation.
 constexpr std::size_t max_other_messages = 6;  ///< without their replies
 constexpr std::size_t max_rival_operations = 2;
 constexpr std::size_t max_sequence_lines = 20;
@@ -119,7 +119,7 @@ class SequenceBuilder {
   }
 
   /// Adds the last message that `node` had received by then, and the messages that caused it. A
-  /// message that was broadcast brings the other copies, and the answers that `node` had got.
+  /// broadcast also adds its messages to other nodes, and the answers that `node` had got.
   void trace_back(EndpointId node, Time at) {
     const FilmedMessage* last = nullptr;
     for (const FilmedMessage& each : messages_) {
@@ -375,7 +375,7 @@ class SequenceBuilder {
   const Run& run_;
   const std::vector<FilmedMessage>& messages_;
   const std::vector<FilmedLine>& log_;
-  std::vector<OperationId> operations_;  ///< that caused each message
+  std::vector<OperationId> operations_;  ///< Each message has the operation that caused it.
   std::map<EndpointId, const Service*> services_;
   std::set<OperationId> own_;
   std::set<OperationId> rivals_;

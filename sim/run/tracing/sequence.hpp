@@ -12,9 +12,9 @@ FilmSettings film_for_sequence(Time from, Time to);
 /// `witness`: as in result.json.
 Json sequence_of_violation(const Run& run, const Json& witness);
 
-/// Of a run in which the running node is failing now.
+/// Returns the events of a run in which the running node is failing now.
 Json sequence_of_failure(const Run& run, const std::string& text);
-/// Of a run in which the running node has just broken an invariant.
+/// Returns the events of a run in which the running node has just violated an invariant.
 Json sequence_of_invariant(const Run& run, const std::string& name, const std::string& text);
 
 }  // namespace faultline

@@ -72,7 +72,7 @@ std::vector<ShardSampler::Owners> ShardSampler::all_owners(Time at) const {
 
 void ShardSampler::count_request(EndpointId node, Key key) {
   ++by_key_[key];
-  constexpr Key first_derived_key = Key{1} << 32U;  // of an application's tables and new rows
+  constexpr Key first_derived_key = Key{1} << 32U;  // Applications' own keys begin here.
   if (layout_.ordered && key < first_derived_key && lost_shards_.empty())
     key_count_ = std::max(key_count_, key + 1);
   if (has_groups_) {

@@ -18,9 +18,9 @@ class ShardSampler {
  public:
   explicit ShardSampler(const Service& service);
 
-  /// A request from outside the service is sent to one of its nodes.
+  /// Counts a request from outside the service to one of its nodes.
   void count_request(EndpointId node, Key key);
-  /// Likewise, by a router for itself: to move keys or to probe a shard.
+  /// Counts a request that a router sends by itself, to move keys or to probe a shard.
   void count_background_request(EndpointId node);
   /// A node answers a request of count_request() with an error.
   void count_error(EndpointId node);
@@ -45,19 +45,19 @@ class ShardSampler {
   const Service& service_;
   const KeyLayout& layout_;
   bool has_groups_;
-  Key key_count_ = layout_.keys;  ///< of ranges: with those that were inserted
+  Key key_count_ = layout_.keys;  ///< With ranges, it includes the inserted keys.
   std::map<Key, Time> growth_;    ///< when it reached each value
   std::vector<Key> keys_;         ///< a sample, in the order of ranges or of hashes
   std::vector<Owners> owners_;
   std::vector<Owners> baseline_;  ///< before the latest resharding
   std::set<std::uint64_t> lost_shards_;
-  std::set<Key> lost_keys_;  ///< of the sample
+  std::set<Key> lost_keys_;  ///< These are among the sampled keys.
   std::size_t reshardings_ = 0;
   std::vector<double> requests_;           ///< by shard, in this frame
-  std::vector<std::uint32_t> background_;  ///< likewise
-  std::vector<std::uint32_t> errors_;      ///< likewise; empty if the shards are nodes
-  FlatMap<Key, std::uint32_t> by_key_;     ///< likewise
-  Key first_new_key_ = key_count_;         ///< likewise
+  std::vector<std::uint32_t> background_;  ///< It counts by shard, in this frame.
+  std::vector<std::uint32_t> errors_;      ///< It is empty if the shards are nodes.
+  FlatMap<Key, std::uint32_t> by_key_;     ///< It counts requests in this frame.
+  Key first_new_key_ = key_count_;         ///< This frame's inserts begin here.
   std::vector<bool> had_leader_;
   std::size_t samples_ = 0;
   Time last_{};
