@@ -11,7 +11,6 @@
 
 namespace faultline {
 
-/// One endpoint's reply.
 template <class Reply>
 struct Answer {
   EndpointId from;

@@ -22,7 +22,7 @@ struct Demand {
   Distribution value_size = Distribution::constant(0);  ///< bytes
   /// The clients' regions, each with its share of the requests.
   std::vector<std::pair<std::uint32_t, double>> from;
-  Bytes row_size = 0;  ///< of a row that nobody has written in the run
+  Bytes row_size = 0;  ///< A row that was never written in the run has this size.
 };
 
 /// Takes the demand for one kind of request on the upstream at this position.

@@ -30,7 +30,7 @@ struct Draining {
 
   std::vector<std::weak_ptr<const InFlight>> balancers;
   std::map<Time, Limit> limits;           ///< by the time of the change
-  std::map<std::size_t, Harm> deadlines;  ///< of the nodes that drain
+  std::map<std::size_t, Harm> deadlines;  ///< It has the nodes that are draining.
   std::vector<Harm> cut_off;
   std::vector<Harm> downtimes;
   Time extended_until{};  ///< the end of the last drain that was extended

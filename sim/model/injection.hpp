@@ -14,10 +14,10 @@ namespace faultline {
 struct Injection {
   Distribution latency = Distribution::constant(0);
   double error_rate = 0;
-  double share = 1;                     ///< of the requests that it applies to
+  double share = 1;                     ///< It applies to this share of the requests.
   std::optional<OperationKind> kind{};  ///< none: requests of all kinds
-  std::vector<EndpointId> callers{};    ///< ascending; empty: whoever calls
-  bool of_release = false;              ///< and not of a fault
+  std::vector<EndpointId> callers{};    ///< They are sorted. An empty list means all callers.
+  bool of_release = false;              ///< A release causes it, and not a fault.
 
   bool has_effect() const { return error_rate > 0 || latency.mean() > 0; }
 };

@@ -14,7 +14,7 @@ namespace faultline {
 struct InspectedReplica {
   bool candidate = false;  ///< Node::gauges() says whether it leads
   std::uint64_t term = 0;
-  std::uint32_t voted_for = 0;  ///< the node's number in its replica group + 1; 0: nobody
+  std::uint32_t voted_for = 0;  ///< This is the node's number in its replica group + 1, or 0.
   std::uint64_t commit = 0;
   std::uint64_t first = 1;  ///< the oldest index that is not compacted
   std::uint64_t last = 0;

@@ -1,5 +1,5 @@
 // Interfaces: messages that the nodes of several models answer, beyond what every Node does. A
-// family declares one, and whoever calls it need not know the receiver's model.
+// family declares one, and its callers need not know the receiver's model.
 //
 //   struct Broker {
 //     static constexpr std::string_view interface_name = "broker";

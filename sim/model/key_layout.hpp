@@ -70,15 +70,15 @@ struct StoreOperation {
   std::size_t after = 0;
   std::size_t replicas = 0;  ///< All groups together have so many afterwards.
   std::size_t planned_copies = 0;
-  HostId fullest{};          ///< This host has far more replicas than the others afterwards,
-  double fullest_share = 0;  ///< of this share of the shards. With 0 there is no such host.
+  HostId fullest{};          ///< This host has far more replicas than the others afterwards.
+  double fullest_share = 0;  ///< It holds this share of the shards, or 0 if there is no such host.
   Bytes bytes_each = 0;
   double copied_bytes = 0;
   // A change of the leader has these.
   std::string place{};
   std::size_t switchovers = 0;
   bool promoted = false;
-  bool needed_majority = false;  ///< No leader was in reach, and the store promotes nobody.
+  bool needed_majority = false;  ///< No leader was in reach, and the store promotes no replica.
 };
 
 /// The time for which the roster of an operated store lists a node.
@@ -91,7 +91,7 @@ struct Stay {
 struct KeyLayout {
   std::vector<Stay> stays;
   std::vector<StoreOperation> operations;
-  /// Those that were ordered so far. Nodes learn of each by Node::reconfigure().
+  /// The reshardings that were ordered so far. Nodes learn of each by Node::reconfigure().
   std::vector<Resharding> reshardings;
   Deployment* deployment = nullptr;
   // Set by a router in front of the service.

@@ -1,4 +1,4 @@
-// What befalls a leader, as far as the diagnosis has to know it.
+// The events of a leader that the diagnosis needs.
 #pragma once
 
 #include "sim/model/event_kind.hpp"
@@ -19,7 +19,7 @@ inline constexpr Reason switchover{Reason::Role::change,
 inline constexpr EventKind elected_in_switchover =
     EventKind::leader_elected.with(reasons::switchover);
 
-// Why a leader stepped down. Every service counts these two, whatever its figures() are.
+// Why a leader stepped down. Every service counts these two, whatever metrics it declares.
 inline constexpr EventKind quorum_lost = EventKind{"quorum lost"}.with(reasons::quorum_lost);
 inline constexpr EventKind lock_lost = EventKind{"leader lock lost"}.with(reasons::lock_lost);
 

@@ -9,7 +9,7 @@
 
 namespace faultline {
 
-/// See tables::lifecycle() for meanings. What is absent, whoever replaces nodes decides.
+/// See tables::lifecycle() for meanings. A deploy or an autoscaler fills in absent values.
 struct Lifecycle {
   std::optional<Duration> start_up{};
   std::optional<Duration> drain{};

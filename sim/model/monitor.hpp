@@ -43,10 +43,10 @@ struct MonitorReport {
     enum class Tone : std::uint8_t { plain, good, bad };
     std::string text;
     Tone tone = Tone::plain;
-    std::string_view metric{};  ///< whose chart shows it
+    std::string_view metric{};  ///< The chart of this metric shows the finding.
     /// It says how the real system would have behaved otherwise, and is never left out.
     bool caveat = false;
-    bool rests_on_timeouts = false;  ///< of the service and of its upstreams
+    bool rests_on_timeouts = false;  ///< Those of the service and of its upstreams count.
     /// Why a metric that the text quotes is high. `compare` gives the clause as the cause of a
     /// difference in that metric.
     struct Cause {

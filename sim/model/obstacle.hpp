@@ -9,7 +9,7 @@
 //   }
 //
 // A node is asked, and does not tag its reply, because most such requests get none. The answer may
-// use what no node could know, such as who reaches whom, and must change nothing.
+// use what no node could know, such as which nodes are reachable, and must change nothing.
 #pragma once
 
 #include <cstddef>
@@ -34,7 +34,7 @@ struct ObstacleKind {
 /// The kind and both strings must be constants.
 struct Obstacle {
   const ObstacleKind* kind = nullptr;  ///< null: there is none
-  std::string_view setting{};          ///< these two as of a Reason (event_kind.hpp)
+  std::string_view setting{};          ///< Reason (event_kind.hpp) describes this and `remedy`.
   std::string_view remedy{};
   EndpointId node = no_endpoint;
   std::size_t have = 0;
@@ -54,7 +54,7 @@ struct Inquiry {
   const Request& request;
   EndpointId client;
   EndpointId asked = no_endpoint;   ///< none if a client library has yet to choose
-  bool connecting = false;          ///< that library waits for a connection
+  bool connecting = false;          ///< The client library waits for a connection.
   bool counts_usual_syncs = false;  ///< also a disk that is as slow as ever can be an obstacle
 
   /// Whether it is up, and not paused.
@@ -64,9 +64,9 @@ struct Inquiry {
   std::size_t count_reached(EndpointId from, std::span<const EndpointId> nodes) const;
   /// Whether a wait of this length for the node's disk is an obstacle.
   bool is_disk_stall(EndpointId node, Duration wait) const;
-  /// The same of a sync that has lasted `so_far`, or will at the disk's present speed.
+  /// Like is_disk_stall(), for a sync that has lasted `so_far`, or will at the disk's speed.
   bool is_slow_sync(EndpointId node, Duration so_far = Duration::zero()) const;
-  /// What the service with these nodes has in the way.
+  /// Returns the obstacle of the service that has these nodes.
   Obstacle obstacle_among(std::span<const EndpointId> nodes) const;
 };
 

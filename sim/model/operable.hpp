@@ -57,8 +57,8 @@ struct Operable {
   static constexpr std::string_view interface_name = "operable store";
   virtual ~Operable() = default;
 
-  /// Orders the leaders of a group: of two that both claim to lead, the one with the higher term
-  /// counts. A node that does not lead has none.
+  /// If two nodes of a group claim to lead, the one with the higher term counts. A node that does
+  /// not lead has none.
   virtual std::optional<std::uint64_t> leading_term() const = 0;
   /// Whether this member may lead. A witness or a learner may not.
   virtual bool is_eligible() const { return true; }

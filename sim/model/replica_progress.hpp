@@ -14,7 +14,7 @@ struct ApplyProgress {
   std::uint64_t written = 0;  ///< the last that its leader has written
   std::int64_t threads = 0;
   std::uint64_t queued = 0;  ///< entries that wait for a thread, or are on one
-  Duration cpu_wait{0};      ///< of all jobs on its host, since the start of the run
+  Duration cpu_wait{0};      ///< This sums all jobs on its host since the start of the run.
 
   /// Whether most of what it lacks waits for its threads, and not for the network or a delay.
   bool has_backlog() const { return queued > 1 && applied + 2 * queued > written; }

@@ -1,4 +1,4 @@
-// A limit of a node. Whoever enforces one reports to a Resource; the result then has its use,
+// A limit of a node. The code that enforces it reports to a Resource; the result then has its use,
 // waits and refusals over time, and a diagnosis can name it and its setting.
 //
 //   inline constexpr ResourceKind slots{"slots", "upload slots", resources::pool, "max_uploads"};
@@ -48,8 +48,8 @@ class [[nodiscard]] ResourceWait {
 /// Several of one kind at one node, towards one peer, add up.
 class Resource {
  public:
-  /// `capacity`: how many can be in use at once; of a rate, how many a second; 0 if it has none.
-  /// `peer`: a node of the service whose calls it limits. `kind` must outlive the run.
+  /// `capacity` is the number in use at once, or per second for a rate, or 0 if there is none.
+  /// `peer` is a node of the service whose calls it limits. `kind` must outlive the run.
   Resource(Endpoint& owner, const ResourceKind& kind, double capacity = 0,
            EndpointId peer = no_endpoint);
   Resource(const Resource&) = delete;
@@ -62,7 +62,7 @@ class Resource {
   void set_in_use(double in_use) {
     account_.in_use.add(world_.queue.now(), in_use - std::exchange(in_use_, in_use));
   }
-  /// Of a rate: so many have been admitted.
+  /// For a rate limit, records that this amount was admitted.
   void consume(double amount = 1) { account_.in_use.add_to_total(amount); }
   /// For a queue whose entries are no requests, such as records, and so have no wait().
   void set_waiting(double waiting) {

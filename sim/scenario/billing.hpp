@@ -1,4 +1,4 @@
-// What a service is billed for beside its hosts and its traffic. Families declare it with
+// What a service is billed for besides its hosts and its traffic. Families declare it with
 // ScenarioRules::declare_billing().
 #pragma once
 
@@ -21,8 +21,8 @@ struct Billing {
     std::string metric;
     double each = 1;
   };
-  /// Of a managed service, all at the price of writes. If there are none, the requests that reach
-  /// it count: put, insert and scan (a listing) as writes, delete as nothing, the others as reads.
+  /// The calls of a managed service, all billed as writes. Without any, its requests are billed:
+  /// put, insert and scan (a listing) as writes, delete as free, and the others as reads.
   std::vector<Calls> calls;
 
   std::string accelerator;        ///< the kind that each node needs, such as "h100"

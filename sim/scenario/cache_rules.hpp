@@ -13,8 +13,7 @@ class CacheRules {
  public:
   virtual ~CacheRules() = default;
 
-  /// Whether `service`, which is settled, holds copies of other services' data. Nothing if these
-  /// rules cannot tell.
+  /// Whether the settled `service` caches other services' data. Nothing if these rules cannot tell.
   virtual std::optional<bool> holds_copies(std::span<const ServiceSettings> services,
                                            const ServiceSettings& service) const = 0;
 };

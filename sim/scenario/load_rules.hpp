@@ -12,7 +12,7 @@ namespace faultline {
 /// The steps of one request that take no simulated time.
 struct InstantSteps {
   double mean = 0;
-  std::string place;  ///< of its endpoint
+  std::string place;  ///< This is the place of its endpoint.
 };
 
 /// The note on an endpoint that gets no requests. `place` is its JSON pointer.
@@ -23,7 +23,7 @@ inline std::string unused_endpoint_note(const std::string& place) {
 class LoadRules {
  public:
   virtual ~LoadRules() = default;
-  /// Of a request of this kind that `service` answers.
+  /// Returns the steps of a request of this kind that `service` answers.
   virtual InstantSteps instant_steps(const ServiceSettings& service, OperationKind kind) const = 0;
   /// Adds notes on what stays idle if workloads send only these kinds of requests.
   virtual void note_unused(std::span<ServiceSettings> services,

@@ -36,12 +36,12 @@ class ScenarioDraft {
 /// What a service needs to know of a run at a fraction of the full size (the key "scale").
 struct ScalingContext {
   std::span<const ServiceSettings> services;  ///< at full size
-  double scale = 1;                           ///< of the load and of the number of keys
+  double scale = 1;                           ///< It multiplies the load and the number of keys.
   /// The shares of their nodes that the run keeps: the service, and its first upstream. Both are 1
   /// in a first call, which decides them.
   double kept = 1;
   double upstream_kept = 1;
-  double session_load = 1;  ///< of a client session, relative to the full size
+  double session_load = 1;  ///< This is a session's load, relative to the full size.
   bool own_contact = true;  ///< no workload overrides how its clients pick a node
 };
 
@@ -49,8 +49,8 @@ struct ScalingContext {
 struct Scaling {
   bool nodes = false;   ///< load spreads over its nodes, so their number shrinks with the load
   NodeCount min_nodes;  ///< but not below this, in all or by region
-  bool shards = false;  ///< load spreads over the copies of its first upstream
-  std::vector<std::pair<std::string, double>> factors;     ///< of integers and sizes, by parameter
+  bool shards = false;  ///< The load spreads over the shards of its first upstream.
+  std::vector<std::pair<std::string, double>> factors;     ///< They multiply integers and sizes.
   std::vector<std::pair<std::string, std::string>> texts;  ///< new values, by parameter
   std::vector<std::string> fixed_metrics;  ///< counts and gauges that do not grow with the load
   std::vector<std::string> caveats;        ///< what the run gets wrong; each follows "NAME: "

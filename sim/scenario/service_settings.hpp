@@ -18,7 +18,7 @@ struct ServiceSettings : Conduct {
   std::string name;
   const Model* model = nullptr;
   std::shared_ptr<void> parameters;           ///< the model's struct, read and settled
-  std::vector<HostId> hosts;                  ///< one node each, copy by copy
+  std::vector<HostId> hosts;                  ///< Each node has one, shard after shard.
   std::uint32_t copies = 1;                   ///< deployments side by side (model/service.hpp)
   std::vector<std::uint32_t> upstreams;       ///< positions of the services behind it; no circles
   std::vector<std::string> notes;             ///< what settling derived
@@ -33,17 +33,17 @@ struct ServiceSettings : Conduct {
   const LibrarySettings* library = nullptr;
   /// What an answer about its failover takes for granted; each is a noun phrase.
   std::vector<std::string> failover_assumptions{};
-  std::string client_assumption{};   ///< the one of them that does not hold for a driver
-  std::string silence_assumption{};  ///< the one that does not matter if only processes die
+  std::string client_assumption{};              ///< This one of them does not hold for a driver.
+  std::string silence_assumption{};             ///< This one does not matter if only processes die.
   std::optional<std::uint32_t> initial_size{};  ///< see ServiceView
   /// If changes set its members, each replica group begins with its first so many nodes.
   std::optional<std::size_t> members{};
-  /// Of a service with "shards" (sim/scenario/cluster): the hosts that its shards share.
+  /// The hosts that the shards share, if the service has "shards" (sim/scenario/cluster).
   std::vector<HostId> cluster_hosts{};
-  std::string part_of{};  ///< of its routers and its map store: the name of that service
-  /// Of such a part: clients route, so it is no process of its own in the real system.
+  std::string part_of{};  ///< A cluster's routers and map store have its name here.
+  /// Whether clients do this part's routing, so that the real system has no process for it.
   bool embedded = false;
-  bool shards_share_process = false;  ///< of a cluster: one process runs all that is on a host
+  bool shards_share_process = false;  ///< One process runs all of a cluster's shards on a host.
   /// The settings that a change brings.
   struct Later {
     Time at{};
@@ -64,16 +64,16 @@ struct ServiceSettings : Conduct {
   }
   /// "store/2", or "shard.7/2"
   std::string node_name(std::size_t number) const;
-  /// Which copy is called so: 7 for "shard.7". Of several copies the bare name means one that there
-  /// is not.
+  /// Returns the shard with this name: 7 for "shard.7". If there are several shards, the bare name
+  /// gives a number that no shard has.
   std::optional<std::size_t> copy_named(std::string_view deployment) const;
 };
 
-/// The position of the service whose data clients of `services[position]` see: itself, or the first
-/// behind it, and so on. Nothing if nobody there keeps data, or a service with endpoints is first.
+/// Returns the service whose data clients of `services[position]` see: itself, or the first store
+/// behind it. Returns nothing if there is none, or if a service with endpoints comes first.
 std::optional<std::uint32_t> keeper_of(std::span<const ServiceSettings> services,
                                        std::uint32_t position);
-/// Whom a request of this kind finds at the end of its way.
+/// Returns the service that finally answers a request of this kind.
 const ServiceSettings& who_answers(std::span<const ServiceSettings> services,
                                    const ServiceSettings& target, OperationKind kind);
 /// The position of the service that `service` pulls its work from, if it does (Model::consumes).

@@ -48,9 +48,9 @@ class ResourceQueue {
     Time since_{};
   };
 
-  /// Only a crash may destroy a task that waits here, and then the queue with it.
+  /// Only a crash may destroy a task that waits here, and it destroys the queue too.
   Place wait(Endpoint& endpoint, Resource& resource) { return {*this, endpoint, resource}; }
-  /// The same, but the wait is charged to the host's CPU.
+  /// Like wait(), but the wait is charged to the host's CPU.
   Place wait_for_cpu(Endpoint& endpoint) { return {*this, endpoint}; }
 
   /// Hands the resource to the first request, which resumes in an event of its own, so that a long

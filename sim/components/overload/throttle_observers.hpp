@@ -1,5 +1,5 @@
-// Who is told of the requests that a node refuses before it spends anything on them. A vendor that
-// bills by capacity units does not bill those.
+// Observers of the requests that a node throttles before it does any work. A vendor that bills by
+// capacity units does not bill those requests.
 #pragma once
 
 #include <functional>

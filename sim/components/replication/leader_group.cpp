@@ -101,7 +101,7 @@ class GroupInquiry {
     return {.kind = &obstacles::finding_leader, .node = leader};
   }
 
-  /// Each candidate counts whom it reaches, so a large group is sampled.
+  /// Each candidate counts the nodes that it reaches, so a large group is sampled.
   Obstacle furthest(bool usable_only) const {
     constexpr std::size_t max_candidates = 16;
     const auto progress = [](const Obstacle& each) {

@@ -37,7 +37,7 @@ const GroupMember& group_member(const Node& node) {
 /// None if `have` is a majority.
 Obstacle unless_majority(std::size_t have, std::size_t of);
 
-/// Of a candidate in a group that votes.
+/// Returns the obstacle of a candidate in a group that votes.
 Obstacle stage_of_election(bool has_timed_out);
 
 }  // namespace faultline

@@ -1,4 +1,4 @@
-// What a replicated store can do beyond reads and writes, for those who may not know its model.
+// Interfaces for what a replicated store can do beyond reads and writes, whatever its model.
 #pragma once
 
 #include <optional>

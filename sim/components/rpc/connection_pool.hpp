@@ -81,7 +81,7 @@ class ConnectionPool {
   Endpoint& owner_;
   EndpointId peer_;
   std::int64_t size_;
-  std::int64_t returned_ = 0;  ///< and not yet handed on
+  std::int64_t returned_ = 0;  ///< These are not yet handed on.
   std::int64_t in_use_ = 0;
   WaitingLine<int> waiters_;
   Resource resource_;

@@ -64,16 +64,16 @@ class NodeHealth final : public Reachability, public std::enable_shared_from_thi
   void follow(const NodeOrder& nodes, bool reads, EndpointId leader);
 
  private:
-  /// Of a node, for reads or for writes.
+  /// The errors of one node, for reads or for writes.
   struct Errors {
     int in_a_row = 0;
     Time last_success = Time::min();
-    Time trial_at{};                  ///< of a failing node: not before this time,
-    std::uint64_t trial_request = 0;  ///< nor before this many requests to any node
+    Time trial_at{};                  ///< A failing node gets no trial request before this time.
+    std::uint64_t trial_request = 0;  ///< Nor does it get one before this many requests in all.
   };
   struct Record {
     Time last_heard = Time::min();
-    bool names_itself = false;  ///< as the leader: its service has one for reads and writes
+    bool names_itself = false;  ///< It claims to lead for both reads and writes.
     bool down = false;
     bool last_resort = false;
     std::array<Errors, 2> errors{};

@@ -12,21 +12,21 @@ namespace faultline {
 /// How an attempt ended, as its sender knows it.
 enum class Ending : std::uint8_t {
   well,
-  refused,    ///< or undecided: the node said so
+  refused,    ///< The node reported a failure or an unknown outcome.
   silent,     ///< no answer in time, or the connection was refused or reset
   overtaken,  ///< another node was faster; what became of this one is not known
   not_asked   ///< it was chosen, but there was no need any more
 };
 
-/// The nodes that one request asks, one after the other; and whoever chooses them learns from each.
+/// Chooses the nodes that one request tries in sequence, and learns from each attempt.
 class Candidates {
  public:
   virtual ~Candidates() = default;
-  /// Whom to ask now. Nobody: the request is given up.
+  /// Returns the node to ask now, or nothing if the request is given up.
   virtual std::optional<EndpointId> next() = 0;
-  /// Who may race the one that is asked now: somebody who was not asked before. Nobody: no race.
+  /// Returns a node not yet asked that may race the current one, or nothing for no race.
   virtual std::optional<EndpointId> rival() = 0;
-  /// Called once for each that was chosen, with how long it took.
+  /// Called once for each chosen node, with the duration of its attempt.
   virtual void ended(EndpointId node, Ending ending, Duration took) = 0;
   /// Whether next() has another node that is not known to be down or failing.
   virtual bool can_fail_over() const = 0;

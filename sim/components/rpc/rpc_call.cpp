@@ -86,7 +86,7 @@ void RpcCall::on_first_attempt(Waiter& call) {
   return delegate_.emplace(std::move(task)).continue_with(waiting, outer_);
 }
 
-/// Whether the bulkhead has room for the call.
+/// Whether the bulkhead admits the call.
 [[gnu::always_inline]] inline bool RpcCall::admit() {
   const CallSettings& settings = caller_.settings_;
   if (candidates_ == nullptr) {
@@ -125,7 +125,7 @@ void RpcCall::on_first_attempt(Waiter& call) {
 
 // ---- any attempt --------------------------------------------------------------------------------
 
-/// Precondition: the caller has one. A node of a service is a single process.
+/// Precondition: the caller has a client library. A node of a service is a single process.
 ClientLibrary& RpcCall::library() const {
   return caller_.context_ != nullptr ? *caller_.library_
                                      : caller_.library_->process_of(request_.user());
@@ -462,7 +462,7 @@ Task<const Response*> RpcCall::find_server(Time deadline) {
 }
 
 /// A timeout that only the server enforces does not end a query at a frozen server. The timeout of
-/// a workload is that of its user, who gives up in any case.
+/// a workload is that of its user, and always applies.
 Task<> RpcCall::wait_for_thaw(EndpointId node) {
   if (caller_.context_ == nullptr || !caller_.library_ || !library().settings().server_timeout)
     co_return;

@@ -53,7 +53,7 @@ class RpcCall : private Waiter {
   struct Sent {
     EndpointId node;
     Time at;
-    bool chosen = true;  ///< by the candidates
+    bool chosen = true;  ///< The candidates chose this node.
   };
 
   // Both return the coroutine to resume.
@@ -101,8 +101,8 @@ class RpcCall : private Waiter {
   Transport* by_;
   const Footprint* outer_ = nullptr;
   Time deadline_ = never;
-  Error definite_ = Error::unavailable;  ///< of the last attempt that failed
-  Error indefinite_ = Error::none;       ///< of the last one whose outcome is unknown
+  Error definite_ = Error::unavailable;  ///< The last failed attempt had this error.
+  Error indefinite_ = Error::none;       ///< This is the last error with an unknown outcome.
   bool library_retried_ = false;
   std::uint32_t blocked_ = 0;  ///< the tracer's number for the attempt, if it has met an obstacle
 

@@ -15,7 +15,7 @@ struct ConditionalWrites {
   static constexpr std::string_view interface_name = "conditional writes";
 };
 
-/// The interface of services whose entries are copies of rows from elsewhere.
+/// The interface of services that cache rows from elsewhere.
 struct CacheInterface {
   static constexpr std::string_view interface_name = "cache";
 };

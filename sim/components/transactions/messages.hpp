@@ -39,7 +39,7 @@ Request writing(Request request, WriteSet rows, Bytes size);
 /// A logical time, by which the shards of a store order their snapshots and commits.
 using LogicalTime = std::uint64_t;
 
-/// What the requests and answers of one transaction carry along. The simulation keeps one copy.
+/// The state that a transaction's requests and answers carry. They all share one object.
 struct TransactionContext {
   struct Shard {
     std::vector<Key> keys;
@@ -50,7 +50,7 @@ struct TransactionContext {
   std::uint64_t id = 0;
   std::weak_ptr<const void> connection;  ///< It expires when the client has closed it, or died.
   bool is_read_only = false;             ///< The client has declared this at the start.
-  std::uint32_t requests = 0;            ///< So many have been sent for it, by anybody.
+  std::uint32_t requests = 0;            ///< All senders together have sent this many for it.
 
   // The store fills in these.
   Duration think{0};  ///< The client waits so long between its reads and its writes.

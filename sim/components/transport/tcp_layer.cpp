@@ -42,7 +42,7 @@ class TcpLayer::Lease final : public Transport {
   }
 
  private:
-  const TcpLayer& layer_;  ///< which the streams keep alive
+  const TcpLayer& layer_;  ///< The streams keep it alive.
   std::vector<PooledConnection>& pool_;
   PooledConnection connection_;
   int messages_ = 0;

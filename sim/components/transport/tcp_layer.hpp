@@ -30,8 +30,8 @@ struct TcpStatistics {
     Time ended = never;
   };
   std::uint64_t retransmissions = 0;  ///< packets
-  std::uint64_t on_lossy_paths = 0;   ///< of those; the others met a partition or a dead host
-  std::uint64_t resets = 0;           ///< of long-lived connections, by their timeout
+  std::uint64_t on_lossy_paths = 0;   ///< The other retransmissions met a partition or a dead host.
+  std::uint64_t resets = 0;           ///< Long-lived connections timed out this often.
   std::uint64_t overflows = 0;        ///< messages that found the send buffer full
   bool lost_datagrams = false;        ///< a service without TCP has used a lossy path
   std::deque<Stall> stalls;

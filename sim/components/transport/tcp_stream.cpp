@@ -22,7 +22,7 @@ struct TcpStream::Whole final : Packet, Pooled {
     release = [](Packet& packet) {
       auto& self = static_cast<Whole&>(packet);
       if (self.entry && self.stream.layer_.is_shut_down_) {
-        let_go(*(*self.entry)->message.packet);  // which may keep the stream alive
+        let_go(*(*self.entry)->message.packet);  // The packet may keep the stream alive.
         self.stream.in_flight_.erase(*self.entry);
       } else if (self.entry) {
         self.stream.begin_packets();

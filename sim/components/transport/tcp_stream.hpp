@@ -20,8 +20,8 @@ class TcpStream final : public Transport {
   enum class Use : std::uint8_t {
     shared,  ///< by all messages between its ends
     pooled,  ///< for one call at a time, as long as its caller waits
-    syn,     ///< likewise, but its first message has the timers of a SYN
-    syn_ack  ///< or of the answer to one
+    syn,     ///< It is pooled, but its first message has the timers of a SYN.
+    syn_ack  ///< It is pooled, but its first message has the timers of a SYN-ACK.
   };
   /// Linux's largest send buffer (tcp_wmem). A message that finds it full is dropped.
   static constexpr Bytes send_buffer = Bytes{4} << 20U;
@@ -76,7 +76,7 @@ class TcpStream final : public Transport {
   TcpStream* opposite_ = nullptr;
   TransportRef reverse_;
   InFlightList in_flight_;
-  std::size_t keeping_order_ = 0;  ///< of in_flight_
+  std::size_t keeping_order_ = 0;  ///< This many entries of in_flight_ keep their order.
   TransportRef packets_;
 };
 

@@ -163,7 +163,7 @@ class ChangePlanner {
     std::size_t fault;
     Values set{};
     Values replaced{};
-    std::map<std::uint32_t, std::size_t> releases{};  ///< that it has made, by service
+    std::map<std::uint32_t, std::size_t> releases{};  ///< It has the releases that it made.
     bool has_defect = false;
   };
   /// A service or a workload, and what is done to it.
@@ -582,7 +582,7 @@ class ChangePlanner {
   std::vector<Entry> entries_;
   /// The changes so far, each with the services in which it was rolled back.
   std::vector<std::pair<const ChangeDraft*, std::vector<std::string>>> applied_;
-  // Of the change that is being planned:
+  // These members describe the change that is being planned.
   const ChangeDraft* draft_ = nullptr;
   Change change_;
   std::vector<Target> targets_;

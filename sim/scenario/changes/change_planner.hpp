@@ -22,7 +22,7 @@ struct ChangeDraft {
   std::string label;
   Time at{};
   std::vector<Assignment> set;
-  std::optional<std::uint32_t> service;  ///< that is deployed or rolled back
+  std::optional<std::uint32_t> service;  ///< This service is deployed or rolled back.
   bool rolls_back = false;
   DeployDraft deploy;
   Lifecycle pace;

@@ -58,7 +58,7 @@ class Rollouts {
 
   Reading& reading_;
   ServiceSettings& service_;
-  std::size_t nodes_;           ///< of a cluster: its hosts
+  std::size_t nodes_;           ///< For a cluster, it counts the hosts.
   std::vector<Begun> history_;  ///< without what was rolled back
 };
 

@@ -1,7 +1,7 @@
 // A store with "shards" is a cluster: one object in the scenario, and up to three services in a
 // run.
 //
-//   db          the shards, as the copies of the store, on hosts that they share
+//   db          the shards, as replica groups of the store, on hosts that they share
 //   db.router   what clients and callers of db talk to
 //   db.map      stores the shard map, if keys migrate or a fault names it
 //

@@ -1,4 +1,4 @@
-// Which nodes of a service share a leader: those of a copy, or of one replica group within it.
+// Finds the nodes of a service that share a leader: a shard, or one replica group within it.
 #pragma once
 
 #include <cstdint>
@@ -9,12 +9,12 @@
 namespace faultline {
 
 struct ReplicaGroups {
-  /// Numbers of nodes. One that holds no keys counts with the first group of its copy.
+  /// The node numbers of each group. A node without keys joins the first group of its shard.
   std::vector<std::vector<std::uint32_t>> groups;
   std::vector<bool> is_replica;  ///< by node; false for a view service or a spare
 };
 
-/// Asks the model where keys live. Unless the service is `led`, each copy is one group.
+/// Asks the model where keys live. Unless the service is `led`, each shard is one group.
 ReplicaGroups replica_groups_of(const Service& service, bool led);
 
 }  // namespace faultline

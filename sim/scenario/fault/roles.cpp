@@ -131,7 +131,7 @@ std::vector<HostId> RoleResolver::fixed_hosts(const FaultKind& fault) const {
   return hosts;
 }
 
-/// Of the last pick.
+/// Adds the other nodes in the process of the last pick.
 void RoleResolver::add_rest_of_process(const RoleTarget& target, std::vector<Pick>& picks) const {
   const Pick holder = picks.back();
   for (const std::uint32_t service : target.same_process) {

@@ -36,7 +36,7 @@ class RoleResolver {
   std::optional<ResolvedFault> resolve(const FaultSettings& fault);
 
  private:
-  /// The nodes that share a leader: a copy of a service, or one replica group within it.
+  /// The nodes that share a leader: a shard of a service, or one replica group within it.
   struct Group {
     std::uint32_t copy = 0;
     std::vector<std::uint32_t> nodes;
@@ -63,7 +63,7 @@ class RoleResolver {
   static void add_picks(FaultKind& fault, std::span<const Pick> picks);
 
   std::vector<Service*> services_;
-  std::map<std::uint32_t, Layout> layouts_;      ///< of the services that roles name
+  std::map<std::uint32_t, Layout> layouts_;      ///< It has the services that roles name.
   std::map<std::string, RandomStream> streams_;  ///< by label of the fault
   std::uint64_t observations_ = 0;
 };

@@ -1,4 +1,4 @@
-// Whose clocks order the writes of a store that takes timestamps from its clients.
+// Finds the clients whose clocks order the writes of a store that uses client timestamps.
 #pragma once
 
 #include <optional>

@@ -32,7 +32,7 @@ struct PresetDefault {
   std::vector<std::string> unless;
   /// What answers take for granted while the parameter has this value, with {} for the service.
   std::string assumes;
-  std::string silence_assumes;  ///< the same of a silent leader's failover, as a noun phrase
+  std::string silence_assumes;  ///< It is a noun phrase for a silent leader's failover.
   /// Null, or the value on instance types of the service "managed": their memory over
   /// "bytes_each", up to "max".
   Json by_memory;
@@ -71,7 +71,7 @@ struct Preset {
   std::shared_ptr<const Preset> across_regions;
 };
 
-/// All built-in presets, sorted by name.
+/// Returns all built-in presets, sorted by name.
 const std::vector<Preset>& presets();
 std::vector<std::string> preset_names();
 /// Null if there is no such preset.

@@ -95,7 +95,7 @@ Json default_by_memory(const Reading& reading, const PresetDefault& entry,
   return count < 1 ? Json() : Json(static_cast<std::int64_t>(count));
 }
 
-/// Also of values that the scenario repeats, as the scenario of a stored result does.
+/// This includes values that the scenario repeats, as the scenario of a stored result does.
 void note_assumptions(const Preset& preset, ServiceSettings& service) {
   for (const PresetDefault& entry : preset.defaults) {
     if (current_value(service, entry.parameter) != entry.value) continue;

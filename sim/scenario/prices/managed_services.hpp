@@ -9,8 +9,8 @@
 
 namespace faultline {
 
-/// The row with the name of the service's preset. Of a service without a preset, on hosts without
-/// an instance type: the first row for its model whose conditions hold. Empty if there is none.
+/// Returns the row named after the service's preset. Without a preset and an instance type, returns
+/// the first row for its model whose conditions hold. The name is empty if there is no such row.
 std::string managed_row(const PriceList& list, const ServiceSettings& service, bool typed_hosts);
 /// Whether there may be such a row, before the service's parameters are read.
 bool may_be_managed(const PriceList& list, const ServiceSettings& service, bool typed_hosts);

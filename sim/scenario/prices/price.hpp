@@ -33,7 +33,7 @@ struct Price {
   const Rate* named(std::string_view region) const;
   /// Zero if the price is not given.
   const Rate& in(std::string_view region) const;
-  /// That of the first tier.
+  /// Returns the price of the first tier.
   double base(std::string_view region) const { return in(region).tiers.front().price; }
 };
 

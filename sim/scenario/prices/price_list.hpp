@@ -32,25 +32,25 @@ struct InstanceType {
 /// The tariff of a managed service. It bills the preset of the same name.
 struct ManagedPrices {
   std::string model;           ///< it also bills services of this model that have no preset
-  Json when = Json::object();  ///< and these values of its parameters
+  Json when = Json::object();  ///< Those services must have these parameter values.
 
   Price per_hour;       ///< for each region that the service is in
   Price per_zone_hour;  ///< for each zone
   Price per_gb_month;
   Price per_million_writes;
   Price per_million_reads;
-  Price per_gb_processed;  ///< of all that it passes on, in both directions
+  Price per_gb_processed;  ///< It applies to all traffic, in both directions.
   Price internet;          ///< if given, in place of the list's
-  /// Of what is written through a CDN. If it is given, all other traffic with origins is free.
+  /// The price of data written through a CDN. If it is given, all other origin traffic is free.
   Price per_gb_to_origin;
 
   /// A write counts once for each unit of its size that is begun.
   std::optional<double> write_unit;
-  /// Likewise a read. If it is given, a scan is a read and a delete is a write.
+  /// Reads are counted like writes. If it is given, a scan is a read and a delete is a write.
   std::optional<double> read_unit;
   double stale_read_factor = 1;  ///< what a read counts if it may be stale
-  /// Of a service whose model declares its calls (Billing::calls): the rate metric of the bytes of
-  /// those events, and how many of the calls for one event carry them.
+  /// For a model that declares its calls (Billing::calls), these are the rate metric of those
+  /// events' bytes, and the number of calls per event that carry the bytes.
   std::string payload_metric;
   double payload_calls = 0;
   /// The parameter above whose size an upload is a write for each part, and two more to begin and
@@ -66,7 +66,7 @@ struct ManagedPrices {
 struct OwnPrices {
   std::set<std::string> instance_types;
   std::set<std::string> managed;
-  std::set<std::string> regions;  ///< that its prices name
+  std::set<std::string> regions;  ///< Its prices name these regions.
   /// Single prices that it need not have given: "disk_per_gb_month", "managed/s3/per_gb_month".
   std::set<std::string> keys;
 };
@@ -82,7 +82,7 @@ struct PriceList {
   /// By the sender's region, or by a pair of regions: "us-east-1>us-east-2".
   Price between_regions_per_gb;
   Price internet;
-  std::set<std::string> regions;  ///< that the built-in list has prices for
+  std::set<std::string> regions;  ///< The built-in list has prices for these.
   std::string home;               ///< the one that stands in for all others
   std::string not_billed;         ///< what no bill includes
   /// The bill is for the bytes that are stored at the end of this month.

@@ -24,7 +24,7 @@ namespace {
 
 constexpr const char* memory_parameter = "memory";
 
-/// The bytes that a node of a cache may fill; 0 of a store, whose data is on its disk.
+/// Returns the bytes that a cache node may fill, or 0 for a store, whose data is on disk.
 double cache_memory(const ServiceSettings& service) {
   return service.model->keeps_data() ? 0 : size_parameter(service, memory_parameter).value_or(0);
 }
@@ -54,8 +54,8 @@ bool asks_for_bill(const Json& root) {
   return root.contains("expect") && std::ranges::any_of(root["expect"], is_about_cost);
 }
 
-/// A service that takes no requests manages its upstream.
-/// Finds the instance type of each host that somebody pays for.
+/// A service that takes no requests manages its upstream. Finds the instance type of each host that
+/// is billed.
 class HostPricer {
  public:
   explicit HostPricer(Reading& reading)

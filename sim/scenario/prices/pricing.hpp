@@ -17,7 +17,7 @@ namespace faultline {
 
 /// The nodes of a service in one region.
 struct RegionalNodes {
-  double share = 0;  ///< of all its nodes
+  double share = 0;  ///< This is their share of all its nodes.
   std::size_t zones = 0;
 };
 
@@ -30,7 +30,7 @@ struct ServicePricing {
   std::string rented_from;
   std::map<std::string, RegionalNodes> regions;
   std::string hosts;  ///< "3 x m6i.large", "managed"
-  /// Of its hosts while all nodes run. Services pay equal shares of a host that they share.
+  /// The cost of its hosts while all nodes run. Services on one host pay equal shares of it.
   double per_hour = 0;
   double size_factor = 1;  ///< `per_hour` at full size over that of a smaller run
 
@@ -42,10 +42,10 @@ struct Pricing {
   /// what places services on hosts of their own.
   bool wanted = false;
   PriceList list;
-  std::vector<HostSettings> zone_settings;  ///< by zone: of a host that is added there
+  std::vector<HostSettings> zone_settings;  ///< A host that is added to a zone gets these.
   std::vector<double> zone_core_shares;     ///< by zone: the part of its speed that a limit leaves
   std::vector<bool> has_own_hosts;          ///< by service
-  std::vector<double> host_per_hour;        ///< by host; 0 if nobody pays for it
+  std::vector<double> host_per_hour;        ///< It is indexed by host, and 0 if that is not billed.
   std::vector<ServicePricing> services;
   std::vector<std::string> notes;  ///< what was assumed
   BorrowedPrices borrowed;         ///< for hosts
@@ -59,7 +59,7 @@ struct Pricing {
   std::string storage_row(std::size_t service) const;
 };
 
-/// Those of a workload are the whole design's, and those of a service its share.
+/// A workload's cost metrics cover the whole design, and a service's cover its share.
 const std::vector<std::string>& cost_metrics();
 bool is_cost_metric(std::string_view metric);
 

@@ -10,7 +10,7 @@
 namespace faultline {
 
 /// A note for each section of "prices" that has such a price. `billed_types`: the instance types
-/// that somebody pays for. Precondition: the scenario has a pricing.
+/// that are billed. Precondition: the scenario has a pricing.
 std::vector<std::string> unused_price_notes(const Scenario& scenario,
                                             const std::set<std::string>& billed_types);
 

@@ -34,7 +34,7 @@ void apply_rules(Reading& reading, const ServiceSettings& target, OperationKind 
   }
 }
 
-/// The models that keep data and do such a thing as they are by default.
+/// Lists the models that keep data and serve this kind of request by default.
 std::string who_serves(Reading& reading, OperationKind kind) {
   std::vector<std::string_view> models;
   for (const Model* model : reading.catalog) {
@@ -45,7 +45,7 @@ std::string who_serves(Reading& reading, OperationKind kind) {
   return fmt::format("; {} {}", fmt::join(models, ", "), models.size() == 1 ? "does" : "do");
 }
 
-/// Whom a request of this kind may meet on its way to the data, `target` first.
+/// Returns the services that such a request may pass on its way to the data, `target` first.
 std::vector<const ServiceSettings*> in_front_of_data(Reading& reading,
                                                      const ServiceSettings& target,
                                                      OperationKind kind) {
@@ -64,7 +64,7 @@ std::vector<const ServiceSettings*> in_front_of_data(Reading& reading,
   return met;
 }
 
-/// Who stands in between and does not know them sees one request, with one key.
+/// A service in between that does not know this kind would see one request with one key.
 void refuse_to_pass_on(Reading& reading, const WorkloadSettings& workload,
                        const ServiceSettings& target, OperationKind kind, std::string_view many,
                        const std::string& pointer) {

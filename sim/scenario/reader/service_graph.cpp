@@ -1,4 +1,4 @@
-// How the services of a scenario stand to one another: who answers, and whose data is seen.
+// The relations between a scenario's services: which one answers, and whose data clients see.
 #include <algorithm>
 #include <set>
 
@@ -17,7 +17,7 @@ std::string ServiceSettings::node_name(std::size_t number) const {
 
 std::optional<std::size_t> ServiceSettings::copy_named(std::string_view deployment) const {
   if (deployment == name) return copies == 1 ? 0 : copies;
-  // Without hosts it has a problem, and may have been meant to have any number of copies.
+  // A service without hosts is invalid, and may have been meant to have any number of shards.
   if (copies == 1 && !hosts.empty()) return std::nullopt;
   if (!deployment.starts_with(name + ".")) return std::nullopt;
   return list_position(deployment.substr(name.size() + 1));

@@ -21,7 +21,7 @@ double hashed_fraction(std::uint64_t number) {
   return static_cast<double>(scatter(number + 1) >> 11U) * 0x1.0p-53;
 }
 
-/// Of every 1/scale consecutive keys one stays, picked by a hash. Its new number, if `key` does.
+/// A hash keeps one in every 1/scale consecutive keys. Returns the new number if `key` is kept.
 std::optional<Key> sampled_key(Key key, double scale) {
   constexpr Key largest_exact = Key{1} << 48U;
   if (key > largest_exact) return hashed_fraction(key) < scale ? std::optional(key) : std::nullopt;
@@ -74,7 +74,7 @@ double zipf_weight(double count, double exponent) {
                                        : (std::pow(to, power) - std::pow(from, power)) / power);
 }
 
-/// "690 requests/s"; of a closed loop, whose rate is not known yet, "6.9 % of the requests".
+/// Returns "690 requests/s", or for a closed loop, whose rate is unknown, "6.9 % of the requests".
 std::string share_of_load(const WorkloadSettings& workload, double share) {
   const double length = seconds(workload.stop - workload.start);
   const double rate = ArrivalProcess(workload.arrivals, workload.start, workload.stop).expected();

@@ -15,9 +15,9 @@ namespace faultline {
 struct BuiltinMetric {
   std::string path;     ///< within a phase: "latency.p99"
   std::string pointer;  ///< the same as a JSON pointer
-  std::string section;  ///< who has it: "workload", "connections", "query", "service", "replicas"
-  std::string title;    ///< of a row: "latency p99"
-  std::string heading;  ///< of a column: "p99"
+  std::string section;  ///< It is "workload", "connections", "query", "service" or "replicas".
+  std::string title;    ///< It labels a row: "latency p99".
+  std::string heading;  ///< It labels a column: "p99".
   std::string series;   ///< its name in timeseries.csv; empty if it is not there
   Unit unit = Unit::none;
   MetricStyle::Better better = MetricStyle::Better::neither;

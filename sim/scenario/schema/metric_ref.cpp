@@ -106,7 +106,7 @@ std::string pointer_to(const std::string& subject, const std::string& phase,
                        const std::string& metric, bool of_service) {
   using Pointer = Json::json_pointer;
   Pointer at = Pointer() / (of_service ? "services" : "workloads") / subject / "phases" / phase;
-  std::string endpoint;  // whose name may have dots and slashes
+  std::string endpoint;  // Its name may have dots and slashes.
   for (std::size_t kind = 0; kind < known_operation_kinds(); ++kind) {
     const std::string name(name_of(static_cast<OperationKind>(kind)));
     if (name.size() > endpoint.size() && metric.starts_with("kinds." + name + ".")) endpoint = name;

@@ -25,8 +25,8 @@ std::string expand_metric_alias(const std::string& name);
 std::vector<std::string> metrics_of(const Scenario& scenario, const std::string& subject);
 
 /// The metric `name` of `of`, or of a part of that service. Without `of`, it is found for each
-/// workload, or else for each service. A path wins over an alias of the same name, except that a
-/// count gives way if its `bound` is a percentage.
+/// workload, or else for each service. A path wins over an alias of the same name, unless the path
+/// is a count and `bound` is a percentage.
 std::vector<MetricRef> find_metric(const Scenario& scenario, const std::string& name,
                                    const std::string& of = "", const std::string& phase = "all",
                                    const std::string& bound = "");

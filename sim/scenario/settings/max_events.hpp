@@ -13,7 +13,7 @@ inline constexpr std::uint64_t largest_max_events = std::uint64_t{1} << 53U;
 /// Events that an operation explains. The rest are background events: heartbeats, gossip, timers,
 /// and steps that take no time.
 inline constexpr double events_per_operation = 100;
-/// Of a run without "max_events".
+/// This limit applies to a run without "max_events".
 inline constexpr double max_background_events = 1e11;
 
 inline std::optional<std::uint64_t> max_events_of(const Scenario& scenario) {

@@ -139,7 +139,7 @@ class OwnHosts {
     return topology_.hosts.size() - reading_.scenario.client_hosts.size();
   }
 
-  /// Those with hosts or zones, since the others are there for clients; all if none has any.
+  /// Returns the regions with hosts or zones, since the others are for clients, or else all.
   std::vector<std::string> default_regions() const {
     std::vector<std::string> regions;
     for (std::size_t i = 0; i < topology_.zones.size(); ++i) {

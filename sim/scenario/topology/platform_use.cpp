@@ -15,7 +15,7 @@ namespace {
 
 /// Between two groups of hosts, all routes are tried up to this many, and a sample beyond.
 constexpr std::size_t max_probed_pairs = 40'000;
-constexpr std::size_t max_profile_changes = 10'000;  // of all profiles in a run
+constexpr std::size_t max_profile_changes = 10'000;  // This limit covers all profiles.
 
 /// Checks the routes between the hosts of a scenario's nodes and clients.
 class RouteCheck {
@@ -151,7 +151,7 @@ class RouteCheck {
   bool sampled_ = false;
 };
 
-/// Adds a fault for each stretch in which a profile differs from what the platform declares.
+/// Adds a fault for each period in which a profile differs from what the platform declares.
 class ProfileFaults {
  public:
   explicit ProfileFaults(Scenario& scenario)

@@ -1,4 +1,4 @@
-// The "cores" of a host or of a service.
+// Reads the "cores" of a host or of a service.
 #pragma once
 
 #include "sim/scenario/reader/reading.hpp"

@@ -9,7 +9,7 @@
 namespace faultline {
 namespace {
 
-/// With the position of the service that each is about.
+/// Returns each warning with the position of the service that it is about.
 std::vector<std::pair<std::size_t, std::string>> find_shared_hosts(const Scenario& scenario) {
   const Topology& topology = scenario.topology;
   const std::size_t hosts = topology.hosts.size() - scenario.client_hosts.size();

@@ -8,7 +8,7 @@
 namespace faultline {
 
 /// A line for each service that shares a host with an earlier one while hosts of that zone are
-/// idle. Every service fills its hosts from the first on, which surprises whoever gave only
+/// idle. Every service fills its hosts from the first on, which surprises users who gave only
 /// "nodes".
 std::string shared_host_warnings(const Scenario& scenario);
 /// Adds the same to the notes of those services.

@@ -9,7 +9,7 @@ inline constexpr const char* within_zone =
     "mixture(0.95: uniform(0.22ms, 0.27ms), 0.05: 0.25ms + exponential(0.5ms))";
 inline constexpr const char* between_zones =
     "mixture(0.95: uniform(0.44ms, 0.54ms), 0.05: 0.5ms + exponential(1ms))";
-/// With the mean of the constant default, which decides how long a group commit waits.
+/// Its mean equals the constant default, which decides how long a group commit waits.
 inline constexpr const char* fsync = "lognormal(0.4ms, 0.7)";
 
 }  // namespace faultline::tails

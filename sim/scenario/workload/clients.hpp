@@ -9,7 +9,7 @@
 // calls the service as other services do (sim/components/rpc/caller.hpp).
 //
 // Maps. If clients find their data by themselves, each session has a copy of the map, which may be
-// old (model/key_map.hpp). Who is told so asks again at once: that is no retry, but it is a send.
+// old (model/key_map.hpp). A redirected client asks again at once, as a send and not a retry.
 //
 // Names. If the target is a name, each session is a machine of its own that looks it up, keeps the
 // addresses for as long as it may, and asks these, in their order unless the workload has a rule.
@@ -56,7 +56,7 @@ class Clients {
   /// chance.
   Task<Response> call(std::size_t session, Request& request, std::uint64_t draw,
                       const CallOptions* options = nullptr);
-  /// The same for a transaction, of which each statement is a request.
+  /// Like call(), for a transaction in which each statement is a request.
   Task<Response> transact(std::size_t session, Request whole, std::uint64_t draw);
   /// call() without a task, which changes the request as RpcCall does. Not if the target is a name.
   class Call;
@@ -81,7 +81,7 @@ class Clients {
     std::uint16_t region;
     NodeOrder order;
     RegisteredNodes registered;
-    std::vector<std::optional<NodeOrder>> copies;  ///< behind the target, by number, once asked
+    std::vector<std::optional<NodeOrder>> copies;  ///< It caches each shard's nodes by number.
     std::vector<TransportRef> connections;         ///< by session, if they have any
     int crashes = 0;                               ///< in force now
     std::vector<std::size_t> substitutes;          ///< the sites that its sessions have moved to
@@ -112,7 +112,7 @@ class Clients {
 
   World& world_;
   const WorkloadSettings& settings_;
-  const WorkloadSettings* current_;  ///< as changes have left them
+  const WorkloadSettings* current_;  ///< It includes the changes so far.
   CallSettings calls_;
   Upstream called_;
   TokenAware* ring_ = nullptr;  ///< null unless the key decides which node is asked
@@ -120,7 +120,7 @@ class Clients {
   RandomStream backoff_;
   std::vector<std::unique_ptr<Client>> clients_;
   std::unique_ptr<KeyMap> map_;                      ///< null: clients ask the nodes of the target
-  Upstream behind_;                                  ///< whom the map leads to
+  Upstream behind_;                                  ///< The shard map leads to these nodes.
   std::optional<Upstream> name_;                     ///< the target, if it is a name
   std::vector<std::unique_ptr<Bearings>> bearings_;  ///< by session, once it has looked up the name
   SessionPool sessions_;

@@ -134,7 +134,7 @@ class RowSample {
   bool has_clock_times_ = false;
 };
 
-/// `measure`: of the first column, if that is known.
+/// `measure` is that of the first column, if it is known.
 [[noreturn]] void refuse_unclear(const CsvTable& table, const std::vector<std::size_t>& columns,
                                  std::optional<Measure> measure) {
   const CsvCell& first = table.header()[columns.front()];
@@ -243,7 +243,7 @@ std::optional<LoadColumns> find_load(const CsvTable& table, const TraceLayout& l
   }
   std::vector<std::size_t> columns = sample.numeric();
   if (columns.size() > 1) {
-    std::erase(columns, table.column("total").value_or(max_csv_columns));  // of the others
+    std::erase(columns, table.column("total").value_or(max_csv_columns));  // It sums the others.
   }
   return LoadColumns{format.load->measure, columns};
 }

@@ -28,7 +28,7 @@ class LoadCurve {
   /// At a step, the load before it. Precondition: `time` is positive.
   double before(Duration time) const { return load_in(segment_at(time - Duration{1}), time); }
   double peak() const;
-  /// The integral from the start to `time`: of a rate, the number of arrivals.
+  /// The integral from the start to `time`. For a rate, this is the number of arrivals.
   double area_until(Duration time) const;
   /// When the integral from `from` reaches `area`; Duration::max() if it never does.
   Duration advance(Duration from, double area) const;
@@ -54,9 +54,9 @@ inline bool has_stages(const WorkloadSettings& workload) {
   return !stages_of(workload.arrivals).empty();
 }
 
-/// Of Poisson or constant arrivals; level at 0 for any other.
+/// Returns the rate of Poisson or constant arrivals, and a constant 0 for any others.
 LoadCurve rate_curve(const Arrivals& arrivals);
-/// The same, or the active sessions of a closed loop.
+/// Like rate_curve(), but a closed loop gives its active sessions.
 LoadCurve load_curve(const WorkloadSettings& workload);
 
 /// Gives a closed loop `stages` that begin with `initial` sessions. `workload.sessions` becomes the

@@ -122,8 +122,8 @@ double OperationGenerator::records_per_operation() const {
   }
 }
 
-/// Who has read the pages before knows with which key the next one begins. Who asks for it by its
-/// number has the service count up to there.
+/// With a cursor, the client knows the key with which the page begins. With a page number, the
+/// service has to count up to that key.
 void OperationGenerator::turn_to_page(Plan& plan) {
   const std::uint64_t pages = whole(settings_->page.number.sample(streams_.sizes), 1) - 1;
   const std::uint64_t keys = pages * std::min(plan.length, longest_scan);
@@ -135,8 +135,8 @@ void OperationGenerator::turn_to_page(Plan& plan) {
   }
 }
 
-/// Those of a transaction beside its first, all different. Where (nearly) everybody asks for the
-/// same few, their neighbours have to do.
+/// Draws a transaction's other keys, all different. If nearly all draws hit the same few keys,
+/// their neighbours are used instead.
 std::vector<Key> OperationGenerator::draw_more_keys(Key first) {
   constexpr int most_draws = 1000;
   const KeySettings& all = settings_->keys;

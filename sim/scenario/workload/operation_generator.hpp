@@ -22,10 +22,10 @@ class OperationGenerator {
     std::uint64_t draw;
     std::uint32_t length;  ///< as Request::length
     OperationKind kind;
-    Value operand;                 ///< of an add or a remove
-    std::vector<Key> more_keys{};  ///< of a transaction
-    std::uint32_t writes = 0;      ///< of a transaction
-    std::uint16_t skip = 0;        ///< of a scan; see Request
+    Value operand;                 ///< An add or a remove uses it.
+    std::vector<Key> more_keys{};  ///< These are a transaction's other keys.
+    std::uint32_t writes = 0;      ///< A transaction writes this many of its keys.
+    std::uint16_t skip = 0;        ///< See Request::skip.
     bool safe = false;             ///< see Request
   };
 

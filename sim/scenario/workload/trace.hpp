@@ -20,7 +20,7 @@ struct TraceFormat {
   using Column = std::variant<std::string, std::size_t>;
 
   std::array<std::optional<Column>, roles.size()> columns;
-  std::optional<Duration> time_unit;  ///< of plain numbers
+  std::optional<Duration> time_unit;  ///< It applies to plain numbers.
   std::optional<bool> shift;          ///< whether the earliest row is at 0
   std::optional<bool> spread;         ///< whether rows of one whole second are spread over it
 
@@ -34,13 +34,13 @@ struct TraceFormat {
   std::optional<Load> load{};
 
   struct Route {
-    std::string pattern;                ///< of a name or a path, which may follow a method
+    std::string pattern;                ///< It matches a name or a path, optionally after a method.
     std::optional<OperationKind> kind;  ///< none: such rows are skipped
   };
   std::vector<Route> routes{};
-  std::vector<OperationKind> served{};    ///< by the target, its endpoints included
+  std::vector<OperationKind> served{};    ///< The target serves these, endpoints included.
   Duration from{};                        ///< how much of its beginning is left out
-  double factor = 1;                      ///< of its rates
+  double factor = 1;                      ///< It multiplies the trace's rates.
   std::optional<Duration> compress_to{};  ///< the time in which all of it is replayed
 };
 
@@ -51,7 +51,7 @@ struct RecordedTrace {
   std::vector<TraceArrivals::Entry> entries;  ///< in order of time; none if there are problems
   std::vector<TraceProblem> problems;
   std::vector<std::string> notes;              ///< what was skipped, shifted or assumed
-  std::vector<TraceArrivals::Total> totals{};  ///< instead of entries, of load over time
+  std::vector<TraceArrivals::Total> totals{};  ///< Load over time has these instead of entries.
 };
 
 /// Reads a trace: CSV with the column `time`, and optionally `kind` (get, put, insert, scan,

@@ -21,8 +21,8 @@ const std::vector<std::string_view>& usual_headings(std::size_t role) {
   return headings.at(role);
 }
 
-/// Of nginx, hey, ab, Splunk and CloudFront, the best first. CloudWatch's console heads its times
-/// with "Label".
+/// The time headings of nginx, hey, ab, Splunk and CloudFront, the best first. CloudWatch's console
+/// calls its time column "Label".
 constexpr std::array<std::string_view, 9> rare_time_headings{
     "msec",  "time_iso8601", "time_local", "offset", "seconds",
     "_time", "timebucket",   "date",       "label"};

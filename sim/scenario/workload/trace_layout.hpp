@@ -18,8 +18,8 @@ struct TraceLayout {
 
   Tool tool = Tool::other;
   std::array<std::optional<std::size_t>, TraceFormat::roles.size()> columns;
-  std::optional<std::size_t> metric_column;  ///< of k6
-  std::optional<Duration> time_unit;         ///< that the format or the heading gives
+  std::optional<std::size_t> metric_column;  ///< Only an export of k6 has it.
+  std::optional<Duration> time_unit;         ///< The format or the heading gives it.
   std::vector<std::string> notes;
 };
 

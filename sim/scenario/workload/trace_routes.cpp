@@ -11,7 +11,7 @@
 namespace faultline {
 namespace {
 
-/// "/cart/7" of "GET https://shop.example/cart/7?x=1". Any other name stays.
+/// Returns "/cart/7" for "GET https://shop.example/cart/7?x=1". Any other name is unchanged.
 std::string_view path_in(std::string_view text) {
   if (const std::size_t scheme = text.find("://"); scheme < text.find('?')) {
     const std::size_t slash = text.find('/', scheme + 3);

@@ -244,7 +244,7 @@ class SeriesReader {
   LoadColumns load_;
   RecordedTrace& trace_;
   std::vector<Sample> samples_;
-  std::map<std::string, std::size_t> labels_;  ///< numbers the different rests of rows
+  std::map<std::string, std::size_t> labels_;  ///< It numbers the distinct label sets.
   std::vector<Time> instants_;                 ///< distinct
   std::vector<double> sums_;                   ///< at each of them
   CounterIncreases increases_;

@@ -48,14 +48,13 @@ class ClientLibrary : public std::enable_shared_from_this<ClientLibrary> {
   Transport* transport_to(EndpointId node) const;
   /// A request that was sent at `sent` has ended: with `response`, or null for a timeout.
   void ended(EndpointId node, bool reads, Time sent, const Response* response);
-  /// Of a token-aware library, in place of node_for(): another node than `tried`, if any is
-  /// connected.
+  /// A token-aware library uses this instead of node_for(). It avoids `tried` if it can.
   virtual std::optional<EndpointId> coordinator_for(Key /*key*/, EndpointId /*tried*/) {
     return std::nullopt;
   }
   /// Whether it asks another node after this answer from the last of `asked` nodes.
   virtual bool retries(const Response& /*answer*/, int /*asked*/) const { return false; }
-  /// One whose connection holds requests up; none if there is none.
+  /// Returns a node whose connection blocks requests, if there is one.
   EndpointId stalled_node() const;
   /// Whether `node` has said that it takes reads only if no other node does.
   bool is_last_resort(EndpointId node);

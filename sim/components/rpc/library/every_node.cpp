@@ -1,7 +1,7 @@
 // A client library with a connection to every node: gRPC's round robin, or the server monitors of
 // MongoDB's drivers. A request that times out tells it nothing, so a silent node keeps its role
-// until silence_timeout or until a leader of a later term appears. Of two random nodes that would
-// do, MongoDB's drivers take the one with fewer requests in flight.
+// until silence_timeout or until a leader of a later term appears. MongoDB's drivers pick two
+// suitable nodes at random, and take the one with fewer requests in flight.
 #include <algorithm>
 #include <chrono>
 #include <utility>
@@ -76,7 +76,7 @@ class EveryNode final : public ClientLibrary {
   }
 
   std::vector<Connection*> usable_;  ///< scratch
-  std::uint64_t newest_term_ = 0;    ///< of any leader that it has seen
+  std::uint64_t newest_term_ = 0;    ///< This is the highest term of any leader seen.
   const double phase_ =
       RandomStream(client_.world().seed, "monitor/" + client_.name()).uniform(0, 1);
   std::size_t turn_ = 0;

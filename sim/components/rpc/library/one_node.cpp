@@ -99,7 +99,7 @@ class OneNode final : public ClientLibrary {
   /// earlier ones still wait for the old one.
   Task<> ask_sentinels(Connection& leader) {
     while (leader.leads() && leader.in_flight > 0 && must_open(leader.node)) {
-      for (Connection host : connections_) {  // a copy, since the sentinel has its own connection
+      for (Connection host : connections_) {  // The sentinel gets a connection of its own.
         if (host.node == leader.node) continue;
         co_await connect(host, settings_.connect_timeout.value_or(poll_interval));
         if (!host.role) continue;
@@ -135,7 +135,7 @@ class OneNode final : public ClientLibrary {
     denied_.erase(node);
   }
 
-  /// Until the server is in touch with its quorum again, or closes the connection.
+  /// Waits until the server is in touch with its quorum again, or closes the connection.
   Task<> await_answer(Connection& connection, Time sent) {
     for (;;) {
       co_await refresh(connection);

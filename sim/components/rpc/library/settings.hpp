@@ -15,7 +15,7 @@ struct LibrarySettings {
     round_robin,  ///< one connection to each node, used in round robin
     monitor,      ///< it watches all nodes, and asks the one whose role fits
     host_list,    ///< it connects to one host after the other, until the role fits
-    sentinel,     ///< likewise, but a host may name the leader
+    sentinel,     ///< It works like host_list, but a host may name the leader.
     token_aware   ///< it knows the ring, and asks a replica of the key in its own region
   };
   /// How it keeps an ephemeral key, such as a leader lock.
@@ -27,7 +27,7 @@ struct LibrarySettings {
 
   std::string name;
   Discovery discovery = Discovery::host_list;
-  /// None, and for the leader that a sentinel names: the timeout of the request that connects.
+  /// Without it, and for the leader that a sentinel names, the request's own timeout applies.
   std::optional<Duration> connect_timeout;
   /// A connection is closed after this long without an answer. None: when a request times out.
   std::optional<Duration> silence_timeout;
