@@ -71,7 +71,7 @@ class CacheMemory final : public ScenarioRules {
   }
 
  private:
-  static constexpr std::int64_t max_entries = 1'000'000;  // of all nodes, in the simulator's memory
+  static constexpr std::int64_t max_entries = 1'000'000;  // It bounds the simulator's memory.
   static constexpr double usable_share = 0.75;  // ElastiCache: reserved-memory-percent is 25
 
   /// On its smallest host. The services there that state no memory share what the others leave.

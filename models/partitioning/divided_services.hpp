@@ -1,4 +1,4 @@
-// Rules for services that divide keys, among their own nodes or the copies of another service.
+// Rules for services that divide keys among their own nodes, or among another service's shards.
 #pragma once
 
 #include "sim/scenario/rules.hpp"

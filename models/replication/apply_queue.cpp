@@ -88,7 +88,7 @@ Duration ApplyQueue::work_for(const Write& write) const {
   return work;
 }
 
-/// Returns its CPU time.
+/// Takes the next batch, and returns its CPU time.
 [[gnu::flatten]] Duration ApplyQueue::take_batch() {
   Duration work{0};
   bool syncs = false;

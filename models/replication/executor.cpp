@@ -108,7 +108,7 @@ ParameterTable<ServerLimits> leader_parameters() {
 
 /// A token bucket for each partition, kept as the time at which it is full again (GCRA).
 struct Executor::KeyBudgets {
-  using Buckets = std::array<std::unordered_map<Key, Time>, 2>;  ///< of reads, and of writes
+  using Buckets = std::array<std::unordered_map<Key, Time>, 2>;  ///< It has reads, then writes.
 
   Buckets used_until;  ///< by partition
   /// By key, with its throttled requests too: tells a hot key from a crowded partition.

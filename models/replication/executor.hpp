@@ -118,14 +118,14 @@ class Executor {
 
   Context& context_;
   const ServerLimits& limits_;
-  const bool free_;  ///< of any cost and limit at the start; `work` may change later
+  const bool free_;  ///< It had no cost or limit at the start. `work` may change later.
   CommandThreads threads_;
   std::optional<Resource> connections_;
   std::int64_t in_progress_ = 0;
   KeyBudgets* key_budgets_ = nullptr;  ///< shared by the replicas in this region
   /// The use of the busiest partition, for reads and for writes, at the first of those replicas.
   std::array<std::optional<Resource>, 2> partition_use_;
-  Entrusted admitted_;  ///< writes, if a limit may refuse a second copy of one
+  Entrusted admitted_;  ///< It has the writes whose duplicates a limit might refuse.
 };
 
 }  // namespace faultline::replication

@@ -99,7 +99,7 @@ class InitialStates final : public ScenarioRules {
   }
 };
 
-/// Of the key-value and transactional stores of all families, unless they keep data in memory only.
+/// Bills the key-value and transactional stores of all families, unless they are in memory only.
 class StoreBilling final : public ScenarioRules {
  public:
   void declare_billing(const ServiceSettings& service, Billing& out) const override {

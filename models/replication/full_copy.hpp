@@ -20,7 +20,7 @@ namespace faultline::replication {
 
 struct ChunkStored {
   static constexpr std::string_view name = "chunk stored";
-  Bytes stored = 0;  ///< of this copy, so far
+  Bytes stored = 0;  ///< The receiver has stored this much of the copy.
   Time began{};      ///< at the receiver, which starts again after a restart
 };
 

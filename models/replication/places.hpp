@@ -17,7 +17,7 @@ std::vector<std::string> places_in(std::string_view list);
 /// What a model's parameters need to read such a list; see place_rules.hpp.
 struct PlaceNames {
   std::string service_name;
-  std::vector<std::string> zone_names;  ///< of the topology
+  std::vector<std::string> zone_names;  ///< These are all zones of the topology.
 
   /// Whether `list` names the node, its zone or its region.
   bool lists(const std::optional<std::string>& list, const ServiceView& service,

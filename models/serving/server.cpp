@@ -98,7 +98,7 @@ void Server::cancel_twin(const Particulars& particulars) {
 }
 
 void Server::end(const Job& job, const Response& response) {
-  std::optional<ConcurrencyLimit::Sample> sample;  // none of a request that was not finished
+  std::optional<ConcurrencyLimit::Sample> sample;  // An unfinished request has none.
   if (settings_.concurrency_control && response.error != Error::cancelled) {
     sample = {context_.elapsed() - job.begun, job.concurrency, !response.accepted()};
   }

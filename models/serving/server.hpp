@@ -84,7 +84,7 @@ class Server {
   const ServerSettings& settings_;
   microservice::Threads threads_;
   std::optional<Resource> contention_;
-  microservice::RecentCalls begun_here_;       ///< of tied requests
+  microservice::RecentCalls begun_here_;       ///< It has the tied requests that began here.
   microservice::RecentCalls begun_elsewhere_;  ///< by the node that has the request's twin
   microservice::RecentCalls not_needed_;
 };

@@ -25,7 +25,7 @@ constexpr double usual_request_limit = 5e6;
 
 struct EarlierRequest {
   Key key;
-  float ahead;  ///< how many came from it on, until the run began
+  float ahead;  ///< This many requests lie between it and the start of the run.
   bool writes;
 };
 using EarlierRequests = std::vector<EarlierRequest>;
@@ -76,7 +76,7 @@ void Cache::warm_up() {
   }
   if (!(rate > 0)) return;
 
-  // Where keys get written, an entry takes the room that its value will take.
+  // If keys get written, an entry is as large as its value will be.
   Response answer;
   if (write_rate > 0) answer.size = static_cast<Bytes>(std::min(bytes / write_rate, 1e12));
   for (const Demand& demand : workloads) answer.size = std::max(answer.size, demand.row_size);
@@ -147,7 +147,7 @@ void Cache::replay(Key key, const Response& answer, bool writes, Time at, bool o
     // Shortening every lifetime of a key, and not only its first, favours early expiry.
     of_any_age = false;
   }
-  // Keys that nobody writes never exist.
+  // Keys that are never written do not exist.
   const auto ttl =
       answer.size == 0 && parameters_.negative_ttl ? parameters_.negative_ttl : parameters_.ttl;
   if (ttl == Duration::zero()) return;

@@ -14,7 +14,7 @@
 
 namespace faultline::histories {
 
-/// Who made an operation, how it ended, and where the history has it.
+/// The process of an operation, its outcome, and its place in the history.
 struct ClientCall {
   std::uint32_t process = 0;
   EventType outcome = EventType::info;  ///< also without a completion
@@ -73,10 +73,10 @@ struct Judgement {
   std::string reason;  ///< why the verdict is unknown, or what may explain a violation
   std::size_t operations = 0;
   std::size_t violations = 0;  ///< cases of the anomalies that are not tolerated
-  // Messages.
+  // These count messages.
   std::size_t attempted = 0;
   std::size_t acknowledged = 0;
-  std::size_t delivered = 0;            ///< of those attempted, each counted once
+  std::size_t delivered = 0;            ///< Each attempted message counts at most once.
   std::vector<AnomalyCount> anomalies;  ///< those that occur
   ReadingNotes notes;
 

@@ -1,6 +1,6 @@
-// Cycles among the operations of a Kafka history, in which a sender precedes those who poll its
-// messages. The order of sends in the log adds no edges: Kafka's transactions do not isolate
-// writes.
+// Cycles among the operations of a Kafka history, in which a sender precedes the operations that
+// poll its messages. The order of sends in the log adds no edges: Kafka's transactions do not
+// isolate writes.
 #pragma once
 
 #include "models/messaging/histories/kafka_history.hpp"

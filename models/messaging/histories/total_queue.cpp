@@ -87,7 +87,7 @@ class TotalQueue {
     ClientCall call;
     std::string function;
     std::string key;
-    std::size_t element = 0;  ///< of an enqueue
+    std::size_t element = 0;  ///< Only an enqueue has one.
   };
   /// One value of one key. It may be enqueued more than once.
   struct Element {
@@ -149,7 +149,7 @@ class TotalQueue {
   }
 
   AnomalyCase witness(const Element& element) const {
-    constexpr std::size_t max_rows = 4;  // of enqueues, and of dequeues
+    constexpr std::size_t max_rows = 4;  // Enqueues and dequeues each have this limit.
     AnomalyCase found;
     found.key = element.key;
     for (const std::vector<std::size_t>* ids : {&element.enqueues, &element.dequeues}) {

@@ -19,7 +19,7 @@ std::vector<std::uint32_t> by_range(std::span<const std::uint32_t> topics, std::
   return result;
 }
 
-/// Members keep what they have up to their quota; the rest goes to those who have the fewest.
+/// Members keep their partitions up to their quota. The rest go to the members with the fewest.
 std::vector<std::uint32_t> by_stickiness(std::uint32_t members,
                                          std::span<const std::optional<std::uint32_t>> owners) {
   const std::size_t quota = owners.size() / members;

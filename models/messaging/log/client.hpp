@@ -25,14 +25,14 @@ class Client {
   }
   const Connection& connection(BrokerId broker) const { return connections_.at(broker); }
 
-  /// As far as it knows; without a leader while it knows nothing.
+  /// Returns the partition's last known state, which has no leader before any metadata has come.
   PartitionState partition(PartitionId id) const {
     return metadata_ ? metadata_->partitions[id] : PartitionState{};
   }
   BrokerId coordinator() const { return metadata_ ? metadata_->coordinator : no_broker; }
   /// Fetches the metadata in the background, until every partition has a leader.
   void refresh();
-  /// The same, if it has none or an old one (metadata.max.age.ms).
+  /// Refreshes the metadata if it is missing or old (metadata.max.age.ms).
   void refresh_if_old() {
     if (!metadata_ || now() - refreshed_ > std::chrono::minutes(5)) refresh();
   }

@@ -11,8 +11,8 @@ namespace faultline::commit_log {
 
 struct Group {
   struct Member {
-    std::uint32_t round = 0;  ///< of its last join
-    bool waits = false;       ///< for the end of the rebalance
+    std::uint32_t round = 0;  ///< This is the round of its last join.
+    bool waits = false;       ///< It waits for the end of the rebalance.
     std::vector<PartitionId> assignment;
   };
 
@@ -54,7 +54,7 @@ struct ReplicatedState {
   }
 
   BrokerId controller = 0;
-  std::uint64_t term = 1;  ///< of the controller
+  std::uint64_t term = 1;  ///< This is the controller's term.
   Shared<Metadata> metadata;
   std::map<GroupId, Group> groups;
   std::map<ProducerId, Transaction> transactions;

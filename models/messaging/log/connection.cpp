@@ -39,7 +39,7 @@ class Connection::Stream final : public Transport {
   struct Direction {
     std::uint64_t sent = 0;
     std::uint64_t delivered = 0;
-    std::map<std::uint64_t, MessagePacket*> early;  ///< that wait for an earlier one
+    std::map<std::uint64_t, MessagePacket*> early;  ///< These wait for an earlier message.
   };
 
   struct Segment final : Packet, Pooled {

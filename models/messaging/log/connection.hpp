@@ -74,7 +74,7 @@ class Connection {
   Endpoint& client_;
   EndpointId broker_;
   TransportRef stream_;
-  std::vector<Waiter**> waiters_;  ///< of the calls in flight; null once a call has its reply
+  std::vector<Waiter**> waiters_;  ///< A call's entry is null once it has its reply.
   messaging::Signal handshake_ended_;
   const Duration connect_timeout_;
   Duration setup_timeout_ = connect_timeout_;

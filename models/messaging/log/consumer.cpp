@@ -44,7 +44,7 @@ class Member {
     closing_ = true;
     reader_.wake();
   }
-  /// Its process ends.
+  /// Handles the end of its process.
   void die() {
     if (now() == Time{}) monitor_.replicated().groups[group_].members.erase(id_);
     if (!owned_.empty()) monitor_.interrupt(group_, id_, Redelivery::uncommitted);
@@ -373,7 +373,7 @@ class Member {
   std::map<PartitionId, Owned> owned_;
   std::size_t blocked_ = 0;
   std::vector<Delivery> polled_;
-  std::size_t next_ = 0;  ///< of polled_
+  std::size_t next_ = 0;  ///< This is an index into polled_.
   Time polled_at_{};
 
   bool dirty_ = false;  ///< there is something to commit
@@ -386,7 +386,7 @@ class Member {
   bool must_join_ = true;
   bool joining_ = false;  ///< until it has adopted its assignment
   std::optional<std::vector<PartitionId>> assignment_;
-  bool lost_ = false;  ///< its partitions, or what it has processed since its last commit
+  bool lost_ = false;  ///< It lost its partitions, or its work since the last commit.
   bool closing_ = false;
 };
 

@@ -11,7 +11,7 @@ namespace {
 
 constexpr ResourceKind partition_consumer{"partition", "partition consumer", resources::pool,
                                           "partitions", true};
-/// Of a topic that has a number of partitions of its own.
+/// This kind is for a topic that sets its own number of partitions.
 constexpr ResourceKind partition_consumer_by_topic{partition_consumer.name, partition_consumer.noun,
                                                    resources::pool, "topics", true};
 

@@ -15,7 +15,6 @@ class Controller {
         check_period_(std::max(broker.parameters.session_timeout / 8, Duration(1))),
         check_phase_(broker.phase("session check", check_period_)) {}
 
-  /// Looks at its timers.
   void tick();
   Task<Ack> on(BrokerId from, BrokerHeartbeat heartbeat);
   Task<Ack> on(const AlterPartitions& request);
@@ -31,7 +30,7 @@ class Controller {
   Quorum& quorum_;
   std::vector<Time> heartbeats_;  ///< the last of each broker
   Duration check_period_;         ///< between its searches for expired sessions
-  Duration check_phase_;  ///< of the run's first controller; later ones count from their election
+  Duration check_phase_;  ///< Only the first controller has one. Others count from their election.
   Time rebalanced_{};
   bool busy_ = false;
 };

@@ -20,7 +20,6 @@ class Groups {
   Groups(BrokerContext& broker, Quorum& quorum)
       : broker_(broker), quorum_(quorum), rebalanced_(broker.node.endpoint()) {}
 
-  /// Looks at its timers.
   void tick();
   Task<Assignment> on(const JoinGroup& join);
   Ack on(Heartbeat heartbeat);

@@ -33,7 +33,7 @@ class Log final : public ModelNode<Log>, public messaging::Broker {
   static Contact contact(const Parameters&) { return Contact::nearest; }
   static DataKind data_kind(const Parameters&) { return DataKind::opaque; }
   static bool serves(const Parameters&, OperationKind kind) { return messaging::publishes(kind); }
-  /// Those of the first partition, whatever the key: faults aim at its leader and followers.
+  /// Returns the first partition's replicas for any key, so faults aim at its leader and followers.
   static std::vector<EndpointId> replica_nodes(const Parameters& parameters,
                                                const ServiceView& service, Key key);
   static const Figures& figures();

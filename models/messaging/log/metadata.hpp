@@ -54,13 +54,13 @@ struct Metadata {
   std::uint64_t version = 0;
   std::vector<BrokerState> brokers;
   std::vector<PartitionState> partitions;
-  BrokerId coordinator = 0;  ///< of groups and transactions
+  BrokerId coordinator = 0;  ///< It coordinates groups and transactions.
 };
 
 /// What never changes: the partitions of the topics, and the brokers of their replicas.
 class Layout {
  public:
-  /// `zones`: of each broker. Replicas go round the brokers, into different zones where possible.
+  /// `zones` has each broker's zone. Replicas are dealt round robin, across zones if possible.
   Layout(const std::vector<messaging::Topic>& topics, const Parameters& parameters,
          const std::vector<std::uint32_t>& zones);
 
@@ -78,7 +78,7 @@ class Layout {
   ReplicaSet replica_on(PartitionId partition, BrokerId broker) const;
   std::uint32_t replication_factor() const { return factor_; }
   std::uint32_t min_in_sync() const { return min_in_sync_; }
-  /// Of the healthy cluster with which a run begins.
+  /// Returns the metadata of the healthy cluster with which a run begins.
   Metadata initial() const;
 
  private:

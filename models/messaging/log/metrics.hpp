@@ -59,7 +59,7 @@ inline constexpr EventKind batches_sent = counter_metric("batches");
 inline constexpr EventKind records_batched = samples_of("records batched");
 inline constexpr EventKind batching_time = samples_of("time in a batch", Unit::duration);
 
-// Of groups.
+// These are metrics of consumer groups.
 inline constexpr EventKind rebalances = messaging::anomaly_metric("rebalances", "Rebalances");
 inline constexpr EventKind partitions_revoked =
     EventKind{"all partitions revoked"}.with(reasons::eager_stop);

@@ -14,12 +14,12 @@ class LogMonitor final : public messaging::BrokerMonitor, public SampledParts {
     Duration length{0};
     std::optional<messaging::Redelivery> why{};  ///< none: a rebalance took it from its owner
   };
-  /// Of a group in a partition.
+  /// A group's progress in one partition.
   struct Progress {
     Offset position = 0;  ///< after the last record processed
     Offset committed = 0;
     std::optional<std::uint32_t> owner;
-    MemberId member = 0;  ///< of the owner; 0: none
+    MemberId member = 0;  ///< This identifies the owner, or is 0.
     Time unowned_since = never;
     Time stalled_since = never;                      ///< earlier, if the owner fell silent
     std::optional<messaging::Redelivery> lost_by{};  ///< why the last owner has lost it
@@ -27,7 +27,7 @@ class LogMonitor final : public messaging::BrokerMonitor, public SampledParts {
   };
   struct OpenTransaction {
     GroupId group = 0;
-    std::vector<RecordId> inputs;  ///< whose only effect it is
+    std::vector<RecordId> inputs;  ///< The transaction is their only effect.
     std::vector<RecordId> outputs;
   };
 
@@ -131,17 +131,17 @@ class LogMonitor final : public messaging::BrokerMonitor, public SampledParts {
   std::map<ProducerId, OpenTransaction> transactions_;
   std::set<GroupId> overtaken_;    ///< by retention
   Duration interval_{0};           ///< between samples
-  std::vector<Duration> offline_;  ///< by partition: its longest stretch
+  std::vector<Duration> offline_;  ///< It has each partition's longest time offline.
   std::map<PartitionId, Duration> offline_now_;
   std::vector<CommitWaits> commit_waits_;  ///< by partition
   std::set<PartitionId> written_;
   mutable ClusterHealth health_;
   Time sampled_{};
   Duration follower_wait_{0};                  ///< the longest
-  std::set<BrokerId> paused_at_expiry_;        ///< of their last session
-  bool has_acknowledged_after_pause_ = false;  ///< a leader that had been replaced
+  std::set<BrokerId> paused_at_expiry_;        ///< They were paused when their session expired.
+  bool has_acknowledged_after_pause_ = false;  ///< A deposed leader acknowledged a write.
   bool has_elected_uncleanly_ = false;
-  bool has_timed_out_ = false;  ///< a produce request
+  bool has_timed_out_ = false;  ///< Whether a produce request has timed out.
   bool has_repeated_retries_ = false;
   bool has_spread_records_ = false;
 };

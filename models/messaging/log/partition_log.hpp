@@ -49,7 +49,7 @@ class PartitionLog {
   struct Producer {
     std::uint32_t transaction = 0;  ///< batches of earlier ones are fenced
     std::uint32_t next_sequence = 0;
-    Offset end = 0;  ///< of its last batch
+    Offset end = 0;  ///< Its last batch ends here.
   };
   struct EpochEnd {
     Epoch epoch = no_epoch;
@@ -124,7 +124,6 @@ class PartitionLog {
   std::uint64_t records_ = 0;
 };
 
-/// What a broker has on its disk.
 struct Disk : DurableState {
   std::map<PartitionId, PartitionLog> logs;
   bool clean_shutdown = false;

@@ -58,20 +58,20 @@ class LogProducer : public messaging::Producer {
     Batches batches;
     std::uint32_t next_sequence = 0;
     std::uint32_t in_flight = 0;
-    BrokerId sent_to = no_broker;    ///< of those in flight
+    BrokerId sent_to = no_broker;    ///< The batches in flight went to this broker.
     BrokerId listed_at = no_broker;  ///< see Sender::waiting
     bool held = false;
   };
   struct Sender {
     Sender(Endpoint& endpoint, std::uint32_t max_in_flight, EndpointId broker);
     std::vector<PartitionId> waiting;  ///< with a batch to send
-    Time due = never;                  ///< of the first of them
+    Time due = never;                  ///< The first of them is due then.
     std::uint32_t in_flight = 0;
     Bytes bytes_in_flight = 0;
     messaging::Signal wake;
     /// A request counts by how full its fullest batch is: until then, batches grow with the load.
     Resource requests;
-    double fill = 0;  ///< of those in flight
+    double fill = 0;  ///< This sums the requests in flight.
   };
   struct Sticky {
     std::uint32_t partition = 0;

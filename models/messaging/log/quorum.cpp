@@ -10,7 +10,7 @@ Quorum::Quorum(BrokerContext& broker, std::function<void(const Shared<Metadata>&
     broker.replicated.controller = controller_ = static_cast<BrokerId>(peers_.size());
 }
 
-/// Asks again those who have not answered, since messages get lost.
+/// Asks the silent brokers again, since messages get lost.
 template <class Message>
 Task<bool> Quorum::ask_majority(Message message) {
   constexpr int attempts = 8;

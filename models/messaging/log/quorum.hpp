@@ -1,4 +1,4 @@
-// The controller quorum (KRaft), in which every broker votes: who the active controller is, and
+// The controller quorum (KRaft), in which every broker votes: which broker is the controller, and
 // whether a majority can be reached.
 #pragma once
 
@@ -20,9 +20,9 @@ class Quorum {
   Time controller_since() const { return since_; }
   /// A round trip to a majority; false if there was none.
   Task<bool> replicate();
-  /// The same; true if this broker may then change the metadata.
+  /// Like replicate(), and returns true if this broker may then change the metadata.
   Task<bool> replicate_as_controller();
-  /// The same; true if it may then change groups and transactions.
+  /// Like replicate(), and returns true if this broker may then change groups and transactions.
   Task<bool> replicate_as_coordinator();
   bool is_coordinator() const {
     return broker_.registered() && broker_.metadata->coordinator == broker_.id();

@@ -1,5 +1,5 @@
 // A replica while its broker runs. As the leader it appends batches, tracks its followers, moves
-// the high watermark and decides who is in sync.
+// the high watermark and decides which replicas are in sync.
 #pragma once
 
 #include <optional>
@@ -61,7 +61,7 @@ class Replica {
   /// Notified when the high watermark, the in-sync replicas or the leader change.
   messaging::Signal& changed() { return changed_; }
 
-  /// Takes the controller's word. Returns whether the leader epoch is another.
+  /// Adopts the controller's state. Returns whether the leader epoch has changed.
   bool update(const PartitionState& state);
   Appended append(const Produce::Item& item, bool waits_for_replicas);
   /// The leader's own log is as durable as it has to be, up to `end`.

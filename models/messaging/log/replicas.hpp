@@ -18,7 +18,6 @@ class Replicas final : private Fetcher::Sink {
   void start();
   /// Follows the broker's metadata, which is new.
   void update();
-  /// Looks at its timers.
   void tick();
   /// Flushes the logs for a clean shutdown, once the controller has moved their leaders.
   void stop() { stopping_ = true; }

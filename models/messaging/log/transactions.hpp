@@ -13,7 +13,7 @@ class Transactions {
   Transactions(BrokerContext& broker, Quorum& quorum, Groups& groups)
       : broker_(broker), quorum_(quorum), groups_(groups), ended_(broker.node.endpoint()) {}
 
-  /// Looks at its timers, and goes on with what an earlier coordinator has left.
+  /// Checks its timers, and finishes what an earlier coordinator has left.
   void tick();
   Task<Ack> on(const UpdateTransaction& update);
   Task<OffsetsReply> on(const FetchOffsets& request);

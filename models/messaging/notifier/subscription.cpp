@@ -11,7 +11,7 @@
 namespace faultline {
 namespace {
 
-/// Whether a parameter of connections makes a difference to those who subscribe.
+/// Whether a connection parameter matters to subscribers.
 bool counts_for_subscribers(std::string_view parameter) {
   static constexpr std::array<std::string_view, 5> all{"protocol", "tls", "resumption", "signature",
                                                        "keep_alive"};

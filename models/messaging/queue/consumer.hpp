@@ -58,7 +58,7 @@ class QueueConsumer final : public messaging::Consumer, private Client {
   std::uint32_t workers_ = 0;
   std::multiset<RecordId, std::less<>, PoolAllocator<RecordId>> in_progress_;
 
-  // Of this interval of the time series.
+  // These members cover the current interval of the time series.
   bool received_ = false;
   Time sampled_;
   TimeIntegral idle_workers_;

@@ -11,7 +11,7 @@ namespace faultline::queue {
 
 using messaging::Redelivery;
 
-/// A guard: a full queue is the symptom of slow consumers, and a longer one would fill, too.
+/// This is a guard, since slow consumers fill the queue, and would fill a longer one too.
 constexpr ResourceKind queue_length{"queue_length", "queue length limit", resources::guard,
                                     "max_length"};
 constexpr ResourceKind message_groups{"message_groups", "FIFO message group", resources::pool};

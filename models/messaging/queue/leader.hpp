@@ -37,7 +37,7 @@ class Leader final : private Socket::Listener {
  private:
   struct Session {
     std::shared_ptr<Socket> socket;
-    QueueId queue = 0;  ///< of a consumer
+    QueueId queue = 0;  ///< A consumer reads this queue.
     std::uint64_t credit = 0;
   };
   struct QueueState {
@@ -80,12 +80,12 @@ class Leader final : private Socket::Listener {
   std::vector<QueueState> queues_;
   std::vector<QueueId> changed_;  ///< since the last dispatch(); descending
   std::deque<Command> blocked_;
-  std::deque<Command> publishes_;  ///< proposed, of clients
+  std::deque<Command> publishes_;  ///< Clients proposed these.
   PoolVector<Command> proposals_;  ///< all others
   Time next_timer_ = never;
   Duration max_worked_{0};            ///< by one queue
-  Resource queue_core_;               ///< of the busiest queue
-  std::optional<Resource> length_;    ///< of the longest queue, if there is a limit
+  Resource queue_core_;               ///< It measures the busiest queue.
+  std::optional<Resource> length_;    ///< It measures the longest queue, if there is a limit.
   std::optional<Resource> ordering_;  ///< if they are FIFO queues
   messaging::Signal proposed_;
   messaging::Signal timer_set_;

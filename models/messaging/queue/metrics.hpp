@@ -12,7 +12,7 @@ inline constexpr EventKind unacknowledged_messages =
 inline constexpr EventKind blocked_messages = gauge_metric(
     "blocked",
     {.chart = "Publishes blocked", .headline = true, .better = MetricStyle::Better::less});
-/// Also those that were prefetched and never begun, which a group's redeliveries leave out.
+/// It includes prefetched messages that were never begun, which a group's redeliveries leave out.
 inline constexpr EventKind requeued = messaging::anomaly_metric("requeued", "Messages requeued");
 inline constexpr EventKind dropped = messaging::anomaly_metric("dropped", "Messages dropped");
 inline constexpr EventKind rejected = messaging::anomaly_metric("rejected", "Publishes rejected");

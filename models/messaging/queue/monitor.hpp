@@ -89,7 +89,7 @@ class QueueMonitor final : public messaging::BrokerMonitor {
   bool overflowed_ = false;
   bool nacked_too_often_ = false;
   std::uint32_t leader_node_ = 0;
-  std::shared_ptr<const Store> store_;  ///< of the latest leader, even if that has died
+  std::shared_ptr<const Store> store_;  ///< It is the latest leader's, even if that has died.
 };
 
 }  // namespace faultline::queue

@@ -24,7 +24,7 @@ void Queue::start() {
   monitor_.declare_queues();
   store_ = std::make_shared<Store>(monitor_.queue_count());
   Raft::start();
-  // The only replica has nobody to catch up with: after losing its data it starts empty.
+  // A single replica has no peer to catch up with, so after losing its data it starts empty.
   if (settings_.replicas == 1) state_.disk->complete.set(true);
 }
 

@@ -21,16 +21,15 @@ struct Command {
     settle,       ///< it was acknowledged
     fail,         ///< a delivery failed
     dead_letter,  ///< it is given up
-    drop,         ///< it makes room
+    drop,         ///< It is dropped from a full queue.
   };
   Kind kind = Kind::publish;
   RecordId record = 0;
   QueueId queue = 0;
-  std::uint64_t number = 0;  ///< the offset; of a publish, the publisher's tag
+  std::uint64_t number = 0;  ///< This is the offset, or for a publish the publisher's tag.
   SessionId publisher = 0;   ///< 0: the broker itself, with a dead letter
 };
 
-/// An entry of the log.
 struct Commands final : raft::Record {
   Bytes bytes() const override { return payload + 24 * all.size(); }
 
@@ -38,7 +37,7 @@ struct Commands final : raft::Record {
   Bytes payload = 0;
 };
 
-/// A copy of it is a snapshot.
+/// The replicated state, which is copied to take a snapshot.
 class Store final : public raft::Record {
  public:
   struct Message {

@@ -83,10 +83,10 @@ class BrokerMonitor : public Monitor {
   virtual Semantics claims() const = 0;
   /// The records that it has, or will have again when its nodes are back. Any may come twice.
   virtual void for_each_stored(const RecordVisitor& visit) const = 0;
-  /// Those of them that it would still deliver to the group.
+  /// Visits the stored records that it would still deliver to the group.
   virtual void for_each_pending(const GroupMonitor& group, const RecordVisitor& visit) const = 0;
-  /// Of the group's first `max_count` partitions. Called at every sample, so it must not go through
-  /// the records.
+  /// Returns the lag of the group's first `max_count` partitions. It is called at every sample, so
+  /// it must not go through the records.
   virtual std::vector<PartitionLag> lag(const GroupMonitor& group, std::size_t max_count) const = 0;
   /// The records and the oldest of them in all its partitions.
   virtual PartitionLag total_lag(const GroupMonitor& group) const = 0;
@@ -114,9 +114,9 @@ class BrokerMonitor : public Monitor {
   void report_waits(MonitorReport& report, std::uint64_t unanswered) const;
 
   std::uint64_t long_waits_ = 0;  ///< records that waited a second or more for their outcome
-  std::uint64_t given_up_ = 0;    ///< of those, the ones that were not acknowledged
+  std::uint64_t given_up_ = 0;    ///< This many of those were not acknowledged.
   Duration longest_wait_{0};
-  Bytes largest_refused_ = 0;  ///< for its size
+  Bytes largest_refused_ = 0;  ///< This record was refused for its size.
   std::vector<std::string> topics_;
   std::vector<Record> recent_records_;
   SpillVector<Record> records_{recent_records_, max_records_in_memory,

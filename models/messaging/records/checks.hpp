@@ -13,9 +13,9 @@ class Registry;
 
 namespace faultline::messaging {
 
-// Of brokers and of consumer groups.
+// This check applies to brokers and to consumer groups.
 inline constexpr std::string_view no_lost_records = "no_lost_records";
-// Of consumer groups.
+// These checks apply to consumer groups.
 inline constexpr std::string_view no_duplicates = "no_duplicates";
 inline constexpr std::string_view partition_order = "partition_order";
 inline constexpr std::string_view key_order = "key_order";

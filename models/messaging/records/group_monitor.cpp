@@ -204,7 +204,7 @@ Monitor::Gauges GroupMonitor::gauges() const {
 
 std::vector<ServicePart> GroupMonitor::parts() const { return partitions(SIZE_MAX); }
 
-/// A derived monitor may add parts after the partitions, which count if there is room for them.
+/// A derived monitor may add parts after the partitions, which count up to the limit on parts.
 void GroupMonitor::update_parts(std::vector<ServicePart>& sampled) {
   if (sampled.empty())
     has_many_partitions_ = partitions(max_parts_in_series).size() == max_parts_in_series;

@@ -24,12 +24,12 @@ class GroupMonitor : public Monitor, public SampledParts {
  public:
   struct Settings {
     std::optional<std::string> topics;  ///< as for find_topics()
-    Semantics claims;                   ///< of the consumer alone
+    Semantics claims;                   ///< These are the claims of the consumer alone.
     bool deduplicates = false;          ///< also what the broker has stored twice
     /// Its effects are its output records, which take effect when the broker commits their
     /// transaction. The broker then calls applied().
     bool effects_in_transaction = false;
-    bool reads_periodically = false;  ///< so its lag is no finding
+    bool reads_periodically = false;  ///< Its lag is then no finding.
     /// A record takes effect only after this much more input, so the last ones never do.
     Duration awaits_input{0};
     /// Which records of its topics are meant for it; all by default.
@@ -53,14 +53,14 @@ class GroupMonitor : public Monitor, public SampledParts {
   std::uint32_t id() const { return id_; }
   const std::vector<TopicId>& topics() const { return topics_; }
   bool wants(const Record& record) const;
-  /// Those of the nodes that run.
+  /// Returns the consumers of the running nodes.
   const std::vector<Consumer*>& consumers() const { return consumers_; }
 
   /// The application begins to process a record.
   void delivered(Delivery delivery);
-  /// If the record is delivered again, this is why; unless a reason was given since it last was.
+  /// Records why the record may be redelivered. The first reason since its last delivery counts.
   void returned(RecordId id, Redelivery why);
-  /// Likewise, of all that the partition has delivered so far. The latest reason counts.
+  /// Like returned(), for all that the partition has delivered so far. The latest reason counts.
   void rewound(std::uint32_t partition, Redelivery why) { replay(partition).why = why; }
   /// It has finished, successfully.
   void processed(Delivery delivery);
@@ -94,12 +94,12 @@ class GroupMonitor : public Monitor, public SampledParts {
 
  private:
   friend class Consumer;
-  /// `read` is of the very record; the others are shared by all that say the same.
+  /// `read` marks one record. The other marks are shared by all records with the same content.
   enum class Mark : std::uint8_t { read, delivered, processed, applied, dead, pending };
 
   struct Return {
     Redelivery why = Redelivery::published_twice;
-    bool delivered = true;  ///< since then
+    bool delivered = true;  ///< It was delivered since the reason was given.
   };
   struct Replay {
     std::uint64_t end = 0;  ///< after the highest offset delivered

@@ -16,7 +16,7 @@ class LagHistory {
   struct Sample {
     Time at{};
     std::uint64_t records = 0;
-    Duration age{0};  ///< of the oldest of them
+    Duration age{0};  ///< This is the age of the oldest record.
   };
   struct Backlog {
     Time peak{};

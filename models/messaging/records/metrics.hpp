@@ -15,11 +15,11 @@ constexpr EventKind anomaly_metric(std::string_view name, std::string_view chart
 
 inline constexpr EventKind lost_records = anomaly_metric("lost_records");
 
-// Of brokers. The numbers are counts of records, and their bytes.
+// These are metrics of brokers. The numbers are counts of records, and their bytes.
 inline constexpr EventKind records_published = sum_metric("published");
 inline constexpr EventKind bytes_published = samples_of("bytes published", Unit::size);
 
-// Of groups.
+// These are metrics of consumer groups.
 inline constexpr EventKind records_processed = sum_metric("processed");
 inline constexpr EventKind bytes_processed = samples_of("bytes processed", Unit::size);
 inline constexpr EventKind end_to_end = samples_of("end-to-end latency", Unit::duration);
@@ -36,13 +36,13 @@ inline constexpr EventKind consumer_lag_time =
                                        .chart = "Age of the oldest unprocessed record",
                                        .better = MetricStyle::Better::less});
 inline constexpr Reason lagging{Reason::Role::lag, "the consumer lag of {service}"};
-/// The same gauge, of a group that is meant to keep up.
+/// This is consumer_lag_time for a group that is meant to keep up.
 inline constexpr EventKind watched_lag_time = consumer_lag_time.with(lagging);
 inline constexpr EventKind backlog_drained{"backlog drained"};
 inline constexpr EventKind draining = samples_of("draining", Unit::duration);
 
 const Figures& broker_metrics();
-/// `reads_periodically`: so its lag is no symptom.
+/// The lag of a group that `reads_periodically` is not a problem.
 Figures group_metrics(bool reads_periodically = false);
 
 }  // namespace faultline::messaging

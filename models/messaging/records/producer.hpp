@@ -24,7 +24,7 @@ class Producer : public Driver {
   Task<Response> call(Request request, Duration timeout) final;
   /// Hands over a record that BrokerMonitor::create() has made.
   void publish(RecordId id);
-  /// The same for `count` consecutive records; succeeds once all are acknowledged.
+  /// Publishes `count` consecutive records, and succeeds once all are acknowledged.
   Task<Response> publish_and_wait(RecordId first, std::uint32_t count,
                                   std::optional<Duration> timeout = std::nullopt);
 
@@ -48,7 +48,7 @@ class Producer : public Driver {
   Endpoint& endpoint_;
   BrokerMonitor& broker_;
   std::uint32_t id_;
-  PoolMap<RecordId, Call*> calls_;  ///< that wait, by their last record
+  PoolMap<RecordId, Call*> calls_;  ///< The waiting calls are keyed by their last record.
 };
 
 }  // namespace faultline::messaging

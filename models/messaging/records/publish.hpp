@@ -40,9 +40,9 @@ inline std::uint32_t session_of(const Context& context) {
 
 struct Publish {
   std::optional<std::string> topic{};  ///< the broker's first by default
-  bool wait = true;                    ///< for the broker's acknowledgement
+  bool wait = true;                    ///< The publisher awaits the broker's acknowledgement.
   bool keyed = true;
-  /// Of the records after the first, which has the request's key. They share the request's size.
+  /// The first record has the request's key, and the others these. All share the request's size.
   std::vector<Key> more_keys{};
 };
 

@@ -33,7 +33,7 @@ struct Record {
   Time published{};  ///< when the application handed it to a producer
   Time origin{};     ///< when the first record of its pipeline was published
   std::uint32_t size = 0;
-  OperationId operation = no_operation;  ///< of the client's request that caused it
+  OperationId operation = no_operation;  ///< This client request caused it.
   std::uint32_t producer = 0;
   TopicId topic = 0;
   /// What the application was told: `ok` is acknowledged, `failed` is refused or aborted.
@@ -45,7 +45,7 @@ struct Record {
 /// A record on its way to a consumer. Offsets ascend within a partition; a FIFO queue counts as one
 /// partition for each group of messages.
 struct Delivery {
-  /// The partition of a broker that promises no order.
+  /// The partition of a broker that guarantees no order.
   static constexpr std::uint32_t unordered = ~std::uint32_t{0};
 
   RecordId record = 0;
@@ -53,7 +53,6 @@ struct Delivery {
   std::uint64_t offset = 0;
 };
 
-/// Delivery semantics.
 struct Semantics {
   bool loses = false;
   bool duplicates = false;

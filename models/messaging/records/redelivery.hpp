@@ -1,5 +1,5 @@
-// Why a group gets a record again. Whoever causes a redelivery tells the group's monitor, which
-// counts one event for each when it happens.
+// Why a group gets a record again. The code that causes a redelivery tells the group's monitor,
+// which counts one event for each when it happens.
 #pragma once
 
 #include <cstddef>
@@ -12,7 +12,7 @@ namespace faultline::messaging {
 
 enum class Redelivery : std::uint8_t {
   published_twice,
-  crash,  ///< of a queue's consumer
+  crash,  ///< A queue's consumer crashed.
   // On a queue.
   requeue,
   visibility_timeout,
@@ -20,7 +20,7 @@ enum class Redelivery : std::uint8_t {
   failover,
   // On a log.
   retry,
-  uncommitted,  ///< at a crash
+  uncommitted,  ///< A crash came before the commit.
   max_poll_interval,
   session_timeout,
   aborted_transaction,

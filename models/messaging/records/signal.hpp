@@ -14,7 +14,7 @@
 
 namespace faultline::messaging {
 
-/// It must outlive those who wait for it.
+/// It must outlive the tasks that wait for it.
 class Signal {
   class Wait;
 
@@ -23,7 +23,7 @@ class Signal {
 
   /// Resumes with true if notified, with false after `timeout`.
   Wait wait(std::optional<Duration> timeout = std::nullopt) { return {*this, timeout}; }
-  /// All who wait now resume in this instant, but not within this call.
+  /// All waiting tasks resume in this instant, but not within this call.
   void notify() {
     for (Wait* wait = std::exchange(first_, nullptr); wait != nullptr; wait = wait->next_) {
       wait->notified_ = true;
@@ -71,7 +71,7 @@ class Signal {
   }
 
   Endpoint* endpoint_;
-  Wait* first_ = nullptr;  ///< of a list in order of arrival
+  Wait* first_ = nullptr;  ///< The waits form a list in order of arrival.
   Wait* last_ = nullptr;   ///< valid if there is a first
 };
 

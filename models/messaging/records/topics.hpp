@@ -22,16 +22,15 @@ struct Topic {
 
 /// Reads "orders: 12, invoices". Throws BadValue.
 std::vector<Topic> parse_topics(std::string_view list);
-/// For a broker's settle(): the same, with a problem of the parameter "topics" instead.
+/// Like parse_topics(), for a broker's settle(). It reports a problem instead of throwing.
 std::vector<Topic> settle_topics(std::string_view list, Settlement& out);
 /// The names in the parameter "topics" of a broker; none if they are invalid.
 std::vector<std::string> topics_of(const Model& broker, const void* parameters);
 
-/// The positions of the topics that `list` names; of the first topic if there is no list. Throws
-/// BadValue.
+/// Returns the positions of the topics in `list`, or else of the first topic. Throws BadValue.
 std::vector<TopicId> find_topics(const std::vector<std::string>& topics,
                                  const std::optional<std::string>& list);
-/// Likewise, of one topic.
+/// Like find_topics(), but for one topic.
 TopicId find_topic(const std::vector<std::string>& topics, const std::optional<std::string>& name);
 
 }  // namespace faultline::messaging

@@ -24,8 +24,8 @@ Task<> Mover::advance_to(Step step) {
   co_await publish(step);
 }
 
-/// Returns the share of all data that is under way at `step`, on each way. Hashes deal out the rows
-/// that nobody asks for as they do any other keys, so the sample may exceed the workload's keys.
+/// Returns the share of all data that is in flight at `step`, on each way. Hashes spread unused
+/// rows like any other keys, so the sample may exceed the workload's keys.
 WayShares Mover::shares_at(Step step) const {
   if (auto planned = course().planned_shares(step)) return *planned;
   constexpr std::uint64_t min_samples = 20'000;

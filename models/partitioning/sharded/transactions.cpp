@@ -8,8 +8,8 @@
 //    2020). With `two_phase` it waits until the first shard has the decision, and then the others.
 //    A store with neither fails a transaction that needs a second shard.
 //
-// Unlike in models/transactions/atomic_commit, a dead coordinator blocks nobody for good: the votes
-// are replicated, and any router can collect them again.
+// Unlike in models/transactions/atomic_commit, a dead coordinator blocks no shard for good: the
+// votes are replicated, and any router can collect them again.
 //
 // A transaction aborts if one of its rows begins to move before its commit. From the commit on, the
 // move waits for the transaction.

@@ -41,7 +41,7 @@ class Connections : Part {
 
   /// Whether the peer's host has closed or refused a connection, and accepted none since.
   bool is_refused(EndpointId peer) const;
-  bool all_open() const { return broken_.empty(); }  ///< and always have been
+  bool all_open() const { return broken_.empty(); }  ///< They always have been, too.
   /// When this node last learned that the peer's process had ended; Time::min() if never.
   Time closed_at(EndpointId peer) const;
 

@@ -13,7 +13,7 @@ namespace faultline::leader_follower {
 /// The leader whose log a follower has copied last. Not kept with Resync::always.
 struct ReplicationSource {
   EndpointId node = no_endpoint;
-  Index commit = 0;      ///< of the copied entries, that leader had committed these
+  Index commit = 0;      ///< That leader had committed the copied entries up to here.
   bool stopped = false;  ///< it has lost some of them, and is not followed any more
 
   bool refuses(EndpointId leader) const { return stopped && node == leader; }
@@ -41,7 +41,7 @@ struct Durable final : DurableState, LogsWrites {
     }
 
     DurableCell<Term> term;
-    DurableCell<std::uint32_t> voted_for;  ///< node number + 1 in this term; 0 nobody
+    DurableCell<std::uint32_t> voted_for;  ///< This is the node's number + 1 in this term, or 0.
     DurableCell<bool> member;              ///< false on an empty disk
     bool has_first_rows = false;           ///< what was there before the run; in no log
     ReplicationSource source;
@@ -49,10 +49,10 @@ struct Durable final : DurableState, LogsWrites {
     Log log;
     Table table;
     DurableMap<Key, Orphan> orphans;  ///< values yet to be handed to the leader that stays
-    DurableCell<Index> fork;          ///< where their log parted from its
+    DurableCell<Index> fork;          ///< Their log diverged from that leader's here.
   };
   std::unique_ptr<Disk> disk = std::make_unique<Disk>(*this);
-  bool was_leader = false;           ///< and its configuration file still says so
+  bool was_leader = false;           ///< Its configuration file still says that it leads.
   bool was_saved = false;            ///< by its last process, as that stopped cleanly
   std::unique_ptr<Image> snapshot;   ///< the last one of a node with save points
   std::unique_ptr<DataFiles> files;  ///< the table's

@@ -162,7 +162,7 @@ class Election : public FailoverProtocol {
 
   Task<> campaign(bool switchover) {
     if (leadership.leading()) co_return;
-    watch_leader();  // to try again if nobody wins
+    watch_leader();  // It tries again if no node wins.
     if (!may_vote(switchover) || !replica.may_lead()) co_return;
     leadership.set_leader(std::nullopt);
     if (parameters_.available()) {
@@ -184,7 +184,7 @@ class Election : public FailoverProtocol {
   /// Returns whether to begin a term.
   Task<bool> prepare_campaign() {
     const std::uint64_t watch = watch_;
-    // A voter that may not lead would else refuse every candidate that is behind it, for ever.
+    // A voter that may not lead would otherwise refuse every candidate that is behind it, for ever.
     if ((parameters_.promote_in || !context_.service().roster.is_fixed()) &&
         leadership.term() > 0) {
       std::vector<EndpointId> sources = other_voters();
@@ -208,7 +208,7 @@ class Election : public FailoverProtocol {
     if (!request.trial) co_await replica.persist_promises();
     if (watch != watch_) co_return false;
     auto votes = ask(other_voters(), request);
-    // A trial raises no term, so it has to learn of a later one in time, whoever stays silent.
+    // A pre-vote raises no term, so it must learn of a later one in time, even if some stay silent.
     const Duration soon = short_wait();
     bool won = co_await votes.until(other_votes_needed(), soon);
     const auto is_later = [this](const auto& each) { return each.reply.term > leadership.term(); };
@@ -221,7 +221,7 @@ class Election : public FailoverProtocol {
     co_return leadership.term() == expected ? won : false;
   }
 
-  /// True if all who answer agree, however few they are.
+  /// True if all nodes that answer agree, however few they are.
   Task<bool> win_side(Term term, bool switchover) {
     replica.adopt(term);
     leadership.become_candidate();
@@ -290,7 +290,7 @@ class Election : public FailoverProtocol {
     promises_kept_ = true;
   }
 
-  /// Whoever hears the leader does not help to depose it: that is the promise behind the lease.
+  /// A node that hears the leader does not help to depose it. The lease relies on that.
   bool content() const {
     if (knows_leader_dead()) return false;
     return leadership.leading() ? parameters_.available() || !lost_majority()
@@ -299,7 +299,7 @@ class Election : public FailoverProtocol {
 
   bool would_vote(const VoteRequest& request) const {
     if (!may_vote(request.switchover) || request.term < leadership.term()) return false;
-    if (flawed(Flaw::votes_for_any_log)) return true;  // the flaw: nobody's log is too old
+    if (flawed(Flaw::votes_for_any_log)) return true;  // The flaw accepts any log.
     return request.end >= log().end();
   }
 
@@ -308,7 +308,7 @@ class Election : public FailoverProtocol {
                         parameters_.election_timeout_min;
   }
 
-  std::uint64_t watch_ = 0;  ///< of the election timers; an older one that runs out does nothing
+  std::uint64_t watch_ = 0;      ///< A timer that began under an older number does nothing.
   std::optional<Term> heir_in_;  ///< a term for which it stood in a switchover, and has not won
   bool promises_kept_ = true;    ///< false for a while after a restart
   /// A restarted node has promised nothing, unless consistent reads rest on a lease.

@@ -56,7 +56,7 @@ class FailoverProtocol : public FailoverContext {
   /// A follower has announced its clean stop.
   virtual void follower_leaves() {}
   virtual void stepped_down() {}
-  /// A node has begun or finished to join or to leave. A leader chooses anew whom writes wait for.
+  /// A node has begun or finished joining or leaving. A leader chooses anew which acks to wait for.
   virtual void members_changed();
 
   // For obstacles (obstacles.cpp); see GroupMember.

@@ -40,11 +40,11 @@ std::size_t Followers::required_acks() const {
   std::size_t acks = group_.members().acks();
   if (parameters_.replication == Replication::semi_synchronous && flawed(Flaw::acknowledges_early))
     --acks;  // the flaw: almost as many
-  // Availability: whoever cannot be reached is not waited for.
+  // To stay available, the leader does not wait for unreachable followers.
   return parameters_.available() ? std::min<std::size_t>(acks, standing().following - 1) : acks;
 }
 
-/// Those that answer, have what they had missed, and have been sent the whole log.
+/// Counts the followers that answer, have caught up, and have been sent the whole log.
 std::size_t Followers::followers_in_step() const {
   const Time since = recently();
   return static_cast<std::size_t>(std::ranges::count_if(all_, [&](const Follower& each) {
@@ -78,7 +78,7 @@ void Followers::advance(Follower& follower, Index match) {
 /// It has answered a message that was sent at that time.
 void Followers::hear(Follower& sender, Time sent) {
   if (sent > sender.contact + 5 * parameters_.heartbeat) {
-    // It was away: what was on its way to it is lost.
+    // It was away, so whatever was in flight to it is lost.
     sender.patient_until = now();
     sender.advanced = sender.match;
     sender.missed = sender.next - 1;

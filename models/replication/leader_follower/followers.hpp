@@ -12,7 +12,6 @@
 
 namespace faultline::leader_follower {
 
-/// What the leader knows of a follower.
 struct Follower {
   EndpointId node{};
   bool has_data = true;
@@ -20,20 +19,20 @@ struct Follower {
   bool leaving = false;
   bool follows_another = false;
   Index match = 0;                 ///< it has all up to here
-  std::optional<Index> counted{};  ///< of `match`, if not all counts for a commit yet
+  std::optional<Index> counted{};  ///< If set, only this much of `match` counts for a commit.
   Index next = 1;                  ///< the entry to send next
   Index missed = 0;                ///< the last entry that was sent while it was away
   bool probing = true;             ///< where the logs agree is not known yet
-  bool in_snapshot = false;        ///< a snapshot is on its way
+  bool in_snapshot = false;        ///< A snapshot is in flight.
   Time installed = Time::min();    ///< when it last said that it has one
   Time entries_sent = Time::min();
-  // Many rows may be on their way, which all that follows overtakes.
-  Index bundle = 0;                  ///< the last entry of them
-  Index advanced = 0;                ///< how far it was when it last missed some,
-  Time patient_until = Time::min();  ///< and until when that is no reason to send them again
+  // A bulk transfer of rows may be in flight, and later messages overtake it.
+  Index bundle = 0;                  ///< This is the transfer's last entry.
+  Index advanced = 0;                ///< It had come this far when it last missed entries.
+  Time patient_until = Time::min();  ///< Missed entries are not sent again before this time.
   Time contact = Time::min();        ///< when we sent the latest message that it has answered
   std::optional<Index> join_goal{};  ///< It has caught up once it has this entry.
-  Duration round_trip{0};            ///< of its latest answer; only the diagnosis reads it
+  Duration round_trip{0};            ///< Only the diagnosis reads this latest round trip.
 };
 
 class Followers : Part {

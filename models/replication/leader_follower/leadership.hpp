@@ -1,4 +1,4 @@
-// Who leads, as far as this node knows: its term, its vote, its role and its leader.
+// The leadership as this node knows it: its term, its vote, its role and its leader.
 #pragma once
 
 #include <cassert>
@@ -20,13 +20,13 @@ class Leadership : Part {
   Time last_heard() const { return last_heard_; }
   bool hears_leader() const { return now() < last_heard_ + parameters_.election_timeout_min; }
 
-  // Of this node's latest reign.
+  // These describe this node's latest time as leader.
   Index reign_start() const { return reign_start_; }  ///< the first entry of its term
   Time reign_began() const { return reign_began_; }
-  Time elected_at() const { return elected_at_; }            ///< the same in simulated time
+  Time elected_at() const { return elected_at_; }            ///< This is in simulated time.
   bool is_initial() const { return elected_at_ == Time{}; }  ///< it began before the run
 
-  /// Follows nobody yet, and has not voted.
+  /// In the new term, the node has no leader yet and has not voted.
   void enter_term(Term later) {
     assert(later > term() && !leading());
     disk().term.set(later);

@@ -46,8 +46,8 @@ Task<> LogWriter::flush_periodically() {
   }
 }
 
-/// One batch after the other; the disk shares each sync with its other logs (machine.cpp). An entry
-/// counts once the storage engine has it, too: who cannot keep up lags behind visibly.
+/// Writes one batch at a time. The disk shares each sync with its other logs (machine.cpp). An
+/// entry counts once the storage engine has it too, so a slow engine shows as replication lag.
 Task<> LogWriter::write_back() {
   assert(!writing_back_ && persisted_ <= log().last());
   writing_back_ = true;

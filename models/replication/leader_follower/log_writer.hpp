@@ -105,7 +105,7 @@ class LogWriter : protected Part {
   Index write_target_ = 0;  ///< the end of the batch that is being written
   std::uint64_t batches_written_ = 0;
   WaitingLine<std::uint64_t> disk_batches_;
-  Bytes unwritten_ = 0;  ///< of the log, postponed or in this batch
+  Bytes unwritten_ = 0;  ///< These bytes of the log are postponed or in this batch.
 };
 
 }  // namespace faultline::leader_follower

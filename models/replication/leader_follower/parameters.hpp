@@ -34,7 +34,7 @@ enum class Else : std::uint8_t { latency, consistency };
 /// Ways to be wrong, for tests (tests/sim/model/flaws.hpp); each is one line.
 enum class Flaw : std::uint8_t {
   none,
-  acknowledges_early,  ///< when one follower fewer has a write than was promised
+  acknowledges_early,  ///< It waits for one follower fewer than configured.
   votes_for_any_log,   ///< for a candidate that lacks what is committed, too
   overlong_lease,      ///< trusts its lease as if all clocks were right
   unfenced,            ///< takes entries from a leader of the past
@@ -55,7 +55,7 @@ struct Parameters : replication::ServerLimits {
   OnPartition on_partition = OnPartition::consistency;
   Else otherwise = Else::consistency;
   std::optional<Replication> replication;
-  std::optional<NodeCount> acks;  ///< of followers, that a write waits for
+  std::optional<NodeCount> acks;  ///< A write waits for this many followers.
   std::optional<std::int64_t> min_acks;
   std::optional<Duration> ack_timeout;
   std::int64_t min_replicas_to_write = 0;
@@ -93,7 +93,7 @@ struct Parameters : replication::ServerLimits {
   bool elect_on_disconnect = false;
   Duration catch_up_timeout{0};
   std::optional<Duration> lease;  ///< none where the timers of a lock decide it
-  // Of failover: external.
+  // These apply to failover: external.
   std::optional<Duration> ttl;
   std::optional<Duration> loop_wait;
   std::optional<Duration> retry_timeout;
@@ -115,7 +115,7 @@ struct Parameters : replication::ServerLimits {
   FrontDoor front_door;
   replication::TransactionParameters transactions;
 
-  bool of_preset = false;              ///< whose user has not chosen `else`
+  bool of_preset = false;              ///< A preset's user has not chosen `else`.
   std::vector<SavePoint> save_points;  ///< from `save`, if the data is only in memory
   replication::PlaceNames places;
   Distribution zone_latency = Distribution::constant(0);  ///< between zones, one way
@@ -133,7 +133,7 @@ struct Parameters : replication::ServerLimits {
   }
   const char* replay_setting() const { return lags_in_replay() ? "lag" : "apply_delay"; }
   bool elects() const { return failover != Failover::none; }
-  /// Whether the nodes themselves decide who leads, and no store or monitor does.
+  /// Whether the nodes themselves choose the leader, without a lock store or a monitor.
   bool self_governed() const { return failover <= Failover::election; }
   /// Whether each side of a partition elects a leader, and their writes are merged afterwards.
   bool available() const { return on_partition == OnPartition::availability && self_governed(); }

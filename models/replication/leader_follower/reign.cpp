@@ -1,4 +1,4 @@
-// A leader's time in office, whichever way it has come to lead (failover.hpp).
+// What a leader does during its term, however it came to lead (failover.hpp).
 #include <algorithm>
 #include <chrono>
 
@@ -92,7 +92,7 @@ void LeaderFollower::outbid(Term rival) {
   leadership_.claim_term(own_term_after(rival, context_.number(), nodes().size()));
   for (Follower& follower : followers_) {
     follower.probing = true;
-    follower.in_snapshot = false;  // whoever waits for the answer belongs to the old term
+    follower.in_snapshot = false;  // The task that awaits the answer belongs to the old term.
   }
   append(Entry{});
   spawn(reign(term()));

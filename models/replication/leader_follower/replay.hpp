@@ -18,7 +18,7 @@ struct OrderedDelays {
     due = std::max(due, context.elapsed() + delay.sample_duration(context.random()));
     return due - context.elapsed();
   }
-  Time due{};  ///< of the last entry, in simulated time
+  Time due{};  ///< The last entry is due then, in simulated time.
 };
 
 class Replay : Part, replication::ApplyQueue::Replica {
@@ -48,7 +48,7 @@ class Replay : Part, replication::ApplyQueue::Replica {
   /// Reports a change of the table to the checkers and the index.
   void announce(const std::optional<Change>& change);
 
-  /// Of this node's entries, the leader has committed these.
+  /// The leader has committed this node's entries up to here.
   Index leader_commit() const { return leader_commit_; }
   void set_leader_commit(Index index) { leader_commit_ = index; }
 
@@ -61,7 +61,7 @@ class Replay : Part, replication::ApplyQueue::Replica {
   void observe(const Stamp& stamp) { latest_stamp_ = std::max(latest_stamp_, stamp.time); }
   Stamp next_stamp();
   const AttributeIndex& attribute_index() const;
-  /// Of the log as leader, of the table as follower.
+  /// A leader tracks its log, and a follower its table.
   LogProgress& progress() { return progress_; }
   const LogProgress& progress() const { return progress_; }
 

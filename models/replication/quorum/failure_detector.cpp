@@ -1,6 +1,6 @@
-// Failure detection by gossip, without its messages: news of a node spreads along every chain of
-// running nodes, and a node of which there is none for suspect_after is marked down. Until then,
-// each request that needs it times out.
+// Failure detection by gossip, without its messages: a node's heartbeat spreads along every chain
+// of running nodes, and a node that is silent for suspect_after is marked down. Until then, each
+// request that needs it times out.
 #include <numeric>
 
 #include "models/replication/quorum/quorum.hpp"
@@ -48,7 +48,7 @@ bool Quorum::is_gossiping(EndpointId node) const {
   return peer != nullptr && !endpoint.paused() && peer->stage_ != Stage::stopping;
 }
 
-/// The nodes whose news cannot get here, in ascending order.
+/// Returns the nodes whose gossip cannot get here, in ascending order.
 std::vector<NodeNumber> Quorum::out_of_reach() const {
   World& world = context_.endpoint().world();
   GossipRound& round =

@@ -8,7 +8,7 @@
 namespace faultline::quorum {
 namespace {
 
-/// Of all replicas of all ranges.
+/// Returns the share of all ranges' replicas that the change moves.
 double share_moved(const TokenRanges& table, const Resharding& change) {
   std::set<std::pair<std::uint32_t, std::uint32_t>> moved;
   const auto [first, end] = std::minmax(change.before, change.after);

@@ -21,7 +21,7 @@ class RingMembership {
   /// `drain`: for how long a node that has left goes on with what it had begun.
   RingMembership(Placement first, KeyLayout& layout, Duration drain)
       : placement_(std::move(first)), layout_(layout), drain_(drain) {}
-  /// That of a running service whose size a change sets; otherwise null.
+  /// Returns the membership of a running service whose size a change sets, or else null.
   static RingMembership* of(const ServiceView& service) {
     return static_cast<RingMembership*>(service.external_state.get());
   }

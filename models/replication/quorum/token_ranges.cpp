@@ -67,7 +67,7 @@ class RangeAllocator {
     }
   }
 
-  /// Takes ranges from whoever has most.
+  /// Takes ranges from the nodes that have the most.
   void even_out(std::uint32_t node) {
     std::priority_queue<std::pair<std::size_t, std::uint32_t>> donors;
     const bool one_in_each_zone = zone_sizes_.size() == replicas_;

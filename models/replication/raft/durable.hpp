@@ -19,7 +19,7 @@ struct Durable : DurableState, LogsWrites {
     explicit Disk(DurableState& owner)
         : current_term(owner), voted_for(owner), log(owner), complete(owner) {}
     DurableCell<Term> current_term;
-    DurableCell<std::uint32_t> voted_for;  ///< node number + 1 in this term; 0 nobody
+    DurableCell<std::uint32_t> voted_for;  ///< This is the node's number + 1 in this term, or 0.
     Log log;
     DurableCell<bool> complete;   ///< false on an empty disk until it has caught up
     bool has_first_rows = false;  ///< what was there before the run; in no log

@@ -13,12 +13,12 @@ namespace faultline::raft {
 
 /// What the leader knows of another server (Figure 2, "volatile state on leaders").
 struct Peer {
-  Index next_index = 1;          ///< the entry to send next
-  Index match_index = 0;         ///< it has all up to here
-  bool pipelining = false;       ///< its log agrees: need not wait for an answer before the next
-  bool probing = false;          ///< else one message with entries at a time, and one is under way,
-  Time probed_at = Time::min();  ///< sent then
-  bool installing = false;       ///< a snapshot or a bundle is on its way, and no entry else
+  Index next_index = 1;             ///< the entry to send next
+  Index match_index = 0;            ///< it has all up to here
+  bool pipelining = false;          ///< Its log matches, so messages need not wait for answers.
+  bool probing = false;             ///< Otherwise only one message may be in flight, and one is.
+  Time probed_at = Time::min();     ///< That message was sent then.
+  bool installing = false;          ///< A snapshot or a bundle is in flight, and no other entry.
   Time installed_at = Time::min();  ///< when it last said that it has a snapshot
   std::uint64_t round = 0;          ///< the latest round of heartbeats that it has answered
   Time contact = Time::min();       ///< when we sent the latest message that it has answered

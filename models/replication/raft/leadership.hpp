@@ -16,7 +16,7 @@ class Leadership {
   struct Reign {
     Index first_index = 0;  ///< the first entry of its term
     Time began{};           ///< on its own clock
-    Time elected_at{};      ///< the same in simulated time
+    Time elected_at{};      ///< This is `began` in simulated time.
     Time quorum_due{};      ///< in LogWriter::running_time(); until then it needs no answers
   };
 

@@ -20,7 +20,7 @@ void LearnerRules::after_settle(ScenarioDraft& draft, ServiceSettings& service) 
       !replication::check_places(draft, service, "non_voting", parameters.non_voting)) {
     return;
   }
-  Members learners;  // of any replica group
+  Members learners;  // It has those of any replica group.
   for (std::size_t copy = 0; copy < service.copies; ++copy) {
     const ServiceView group = replication::view_of_copy(draft, service, copy);
     if (parameters.initial_voters(group).empty()) {

@@ -12,7 +12,7 @@ void LogWriter::recover() {
 
 void LogWriter::note_rewrite(Index covered) {
   assert(covered <= log().last());
-  ++rewrites_;  // whoever waits for the disk waits for entries that may be gone
+  ++rewrites_;  // Tasks that await the disk may be waiting for entries that are gone.
   durable_ = std::clamp(durable_, covered, log().last());
 }
 

@@ -45,7 +45,7 @@ class LogWriter {
   bool blocked() const { return syncing_ && !sends_during_sync(); }
   /// Waits until the server handles a message that arrives now. False if the deadline comes first.
   virtual Task<bool> may_receive(Time /*deadline*/) { co_return true; }
-  /// Waits until a message that a follower produces now leaves it. Likewise.
+  /// Waits until a message that a follower produces now leaves it. False after the deadline.
   virtual Task<bool> may_send(Time /*deadline*/) { co_return true; }
   /// Forwards a client's request, with whatever waits the disk adds.
   virtual Task<Response> forward(const Request& request, EndpointId leader) {

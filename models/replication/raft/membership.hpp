@@ -26,15 +26,15 @@ class Membership {
   }
   /// Voters and learners.
   Members replicas() const { return latest().all() | learners_; }
-  /// By whom to count.
+  /// Returns the configuration by which majorities are counted.
   Configuration counting() const {
     if (parameters_.flaw != Flaw::one_majority) return latest();
     Configuration together;  // the flaw: one majority of old and new members together
     together.members = latest().all();
     return together;
   }
-  /// Whom the leader sends its log to: members, learners, those about to join, and those who leave,
-  /// until that is committed.
+  /// The nodes that get the leader's log: members, learners, joining nodes, and leaving nodes until
+  /// their removal is committed.
   Members audience(Index committed) const {
     Members all = replicas() | joining_;
     const bool settled = latest_index() <= committed;

@@ -43,7 +43,7 @@ enum class Flaw : std::uint8_t {
   breaks_its_promise,         ///< votes although it hears the leader, whose lease rests on that
   skips_commit_wait,          ///< acknowledges a write before its timestamp is past
   shows_the_future,           ///< answers a read with what is not past yet
-  forgets_what_is_under_way,  ///< takes a follower for safe up to now while entries are under way
+  forgets_what_is_under_way,  ///< It takes a follower for safe while entries are in flight.
   one_majority,               ///< in joint consensus, of all together
   executes_twice              ///< takes a second attempt for a new command
 };
@@ -99,11 +99,11 @@ struct Parameters : replication::ServerLimits {
 
   Flaw flaw = Flaw::none;
 
-  // Of reads: whether they look at clocks, and whether they are right only while a lease holds.
+  // These say whether reads use clocks, and whether they are correct only while a lease holds.
   bool by_timestamp() const { return reads == Reads::timestamp; }
   bool rest_on_lease() const { return reads == Reads::lease || by_timestamp(); }
 
-  /// Those that non_voting names. Each is a learner while no configuration has it.
+  /// Returns the nodes that non_voting names. Each is a learner while no configuration has it.
   Members learners(const ServiceView& service) const;
   Members initial_voters(const ServiceView& service) const;
 };

@@ -157,8 +157,7 @@ Task<Response> Participant::roll_back(std::uint64_t transaction) {
   co_return succeeded();
 }
 
-/// Ends a transaction that nobody else will end. Only a router can find out the fate of a prepared
-/// one.
+/// Ends an abandoned transaction. Only a router can find out the fate of a prepared one.
 Task<> Participant::watch(BranchRef branch) {
   const World& world = context_.endpoint().world();
   const auto is_in_reach = [&](EndpointId router) {

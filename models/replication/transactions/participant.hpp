@@ -43,7 +43,7 @@ class Participant {
     virtual Task<bool> has_all_commits(Request request) = 0;
     virtual Value newest(Key key) const = 0;
     virtual LogState log_state() const = 0;
-    /// A definite no, unless an earlier copy of the write may be in a log.
+    /// Returns a definite failure, unless an earlier attempt at the write may be in a log.
     virtual Response refusal(const Request& request, Error error) const = 0;
 
    protected:

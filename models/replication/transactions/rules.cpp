@@ -74,7 +74,7 @@ void TransactionRules::before_settle(const ScenarioDraft& /*draft*/,
   if (parameters->commit_protocol) parameters->isolation = Isolation::serializable;
 }
 
-/// A level that the user has chosen is reported even if nobody sends a transaction.
+/// A level that the user has chosen is reported even if no workload sends a transaction.
 void TransactionRules::after_settle(ScenarioDraft& draft, ServiceSettings& service) const {
   TransactionParameters* const parameters = transactions_in(service);
   if (parameters == nullptr) return;

@@ -1,4 +1,4 @@
-// Which settings of transactions fit together, what they promise, and the reasons that findings
+// Which settings of transactions fit together, what they guarantee, and the reasons that findings
 // give for anomalies and aborts.
 #pragma once
 

@@ -166,7 +166,7 @@ Task<Application::Status> Application::run_steps(const std::vector<Step>& steps,
   co_return Status{};
 }
 
-/// Decides whether, how often and for whom a step runs. None if there is nothing to wait for.
+/// Decides whether, how often and for which items a step runs. None if nothing has to be awaited.
 std::optional<Task<Application::Status>> Application::start_step(const Step& step, Flow& flow,
                                                                  const Scope& outer,
                                                                  LastRow& last) {
@@ -215,7 +215,7 @@ Task<Application::Status> Application::run_alone(const Step& step, Flow& flow, S
 Task<> Application::run_in_background(const Step& step, Flow flow, Scope outer, LastRow last) {
   const TasksInFlight task(meters_[step.number], 1);
   flow.request.deadline = never;
-  flow.request.set(&Particulars::call, 0);  // nobody cancels it
+  flow.request.set(&Particulars::call, 0);  // No caller cancels it.
   outer.held = nullptr;
   const Status status = co_await run_step(step, flow, outer, last);
   if (status.failed() && !status.rejected()) emit(background_failure);

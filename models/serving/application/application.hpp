@@ -83,7 +83,7 @@ struct Parameters {
   CallSettings call = driver_defaults();
   Flaw flaw = Flaw::none;
 
-  std::vector<EndpointInfo> info;  ///< of each endpoint; empty if one has a problem
+  std::vector<EndpointInfo> info;  ///< It has one per endpoint, or none if one has a problem.
   std::vector<Route> routes;
   std::vector<double> core_shares;  ///< by node, if there is a cpu_fraction
   bool limits_recursion = false;    ///< some step has may_not_end
@@ -99,8 +99,8 @@ struct Parameters {
   std::shared_ptr<Metrics> metrics = std::make_shared<Metrics>();
 };
 
-/// Of the calls between the endpoints of one service. It also limits the calls with may_not_end
-/// that one of them leads to, so that a recursion that branches ends as soon.
+/// This limits the depth of calls between one service's endpoints. It also limits the calls with
+/// may_not_end that one of them leads to, so that a branching recursion ends just as soon.
 inline constexpr std::uint32_t max_call_depth = 500;
 inline constexpr ResourceKind recursion_limit{"recursion", "recursion limit", resources::quota};
 
@@ -192,8 +192,8 @@ class Application final : public ModelNode<Application>, public Stateless {
   /// What all steps of one request share.
   struct Flow {
     Request request;
-    const EndpointInfo* endpoint;  ///< at which it came to the node
-    std::uint32_t depth;           ///< of calls within the node
+    const EndpointInfo* endpoint;  ///< The request entered the node at this endpoint.
+    std::uint32_t depth;           ///< It counts the nested calls within the node.
     KeyOrigin origin;
     Bytes response_size = 0;
     bool degraded = false;
@@ -211,7 +211,6 @@ class Application final : public ModelNode<Application>, public Stateless {
     Bytes size = 0;
     bool has_default_size = false;
   };
-  /// How a step ended.
   struct Status {
     Outcome outcome = Outcome::ok;
     Error error = Error::none;
@@ -223,7 +222,7 @@ class Application final : public ModelNode<Application>, public Stateless {
     bool rejected() const { return error == Error::mismatch; }
     bool ends_flow() const { return responded || failed(); }
   };
-  /// The items of a for_each, which several lanes take in turn.
+  /// The items of a for_each, which several lanes share.
   struct Items {
     std::uint64_t count;
     std::uint64_t taken = 0;
@@ -247,7 +246,7 @@ class Application final : public ModelNode<Application>, public Stateless {
     decltype(Flow::seen) seen;
   };
 
-  /// Of the route at `position`, from the parameters as they are now.
+  /// Returns the current settings of the route at `position`.
   ClientSettings client_settings(std::size_t position) const;
   Task<Response> run_endpoint(std::size_t position, Request request, const Flow* caller,
                               bool may_not_end, const HeldConnection* held = nullptr);

@@ -44,7 +44,7 @@ class FlowWalk {
     Bounds runs;  ///< for each request
     bool paced;   ///< in a loop that takes time, so a run may end before the loop does
   };
-  std::vector<Visit> visits;  ///< of the steps that can run
+  std::vector<Visit> visits;  ///< It covers the steps that can run.
   std::vector<std::string> notes;
 
   explicit FlowWalk(bool deadlines) : deadlines_(deadlines) {}
@@ -123,7 +123,7 @@ class FlowWalk {
     return share * probability + continuing(step.otherwise) * (1 - probability);
   }
 
-  /// Of one run of the step's action, with its branches.
+  /// Returns the share that goes on after one run of the step's action, with its branches.
   Bounds continuing_once(const Step& step) const {
     if (step.respond || step.fail) return {0, 0};
     Bounds share = continuing(step.steps) * continuing(step.parallel) *
@@ -252,7 +252,7 @@ class FlowAnalysis {
     }
   }
 
-  /// With the steps of the endpoints that it calls, here and in other services.
+  /// The sum includes the steps of the endpoints that it calls, here and in other services.
   template <class Weight>
   ByEndpoint sum_steps(double FlowSummary::*of_callee, const Weight& weight) const {
     ByEndpoint own(count_);

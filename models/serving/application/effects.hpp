@@ -37,7 +37,7 @@ inline constexpr Checker all_or_nothing{"all_or_nothing", [](const Model&) { ret
 
 inline constexpr EventKind repeated_effect =
     counter_metric("repeated_effects", {.headline = true, .better = MetricStyle::Better::less});
-/// Those that a fault has caught in flight count in its phase.
+/// A request that a fault caught in flight counts in that fault's phase.
 inline constexpr EventKind partial_request = [] {
   EventKind kind =
       counter_metric("partial_requests", {.headline = true, .better = MetricStyle::Better::less});

@@ -51,7 +51,7 @@ struct Scope {
 
 /// What keys are derived from.
 struct KeyOrigin {
-  Key row = 0;  ///< of the request
+  Key row = 0;  ///< This is the request's row.
   OperationId request = 0;
   std::uint32_t keys = 1;  ///< how many rows there are, unless a step says it
   Key home = 0;            ///< It tags new rows, if keys have home regions.

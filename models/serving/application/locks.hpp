@@ -21,7 +21,7 @@ inline constexpr EventKind lock_granted_twice =
 /// The last write to a hold's row releases it, unless that write makes the hold permanent.
 void mark_locks(std::vector<Step>& steps);
 
-/// Its request owns it.
+/// The request that holds a lock owns this record.
 struct LockHolder {
   std::string_view store;
   Key key;

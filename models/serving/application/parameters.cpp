@@ -101,7 +101,7 @@ class DemandWalk {
   void walk(const std::vector<Step>& steps, double rate) {
     for (const Step& step : steps) {
       walk(step.otherwise, rate * (1 - step.probability.value_or(1)));
-      if (step.key == KeySource::fresh) continue;  // nobody has read it before the run
+      if (step.key == KeySource::fresh) continue;  // It was never read before the run.
       path_.push_back(&step);
       const double runs = rate * step.mean_runs();
       if (runs > min_rate && runs < max_rate) visit(step, runs);

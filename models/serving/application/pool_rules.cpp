@@ -31,7 +31,7 @@ std::vector<NamedPool> named_pools(std::string_view list) {
   return pools;
 }
 
-/// `names`: of the routes. Throws BadValue.
+/// `names` are those of the routes. Throws BadValue.
 void check_named_pools(std::string_view list, const std::vector<std::string>& names) {
   for (const auto& [name, size] : named_pools(list)) {
     if (std::ranges::find(names, name) == names.end()) {

@@ -10,7 +10,7 @@ namespace {
 constexpr Bytes default_row_size = 1000;
 constexpr std::uint32_t default_scan_rows = 20;
 constexpr std::uint32_t query_values = 100;
-/// Keeps copies apart from the rows of a store that is also used as a cache.
+/// This bit separates cached entries from the rows of a store that is also used as a cache.
 constexpr Key copies_bit = Key{1} << 52U;
 
 /// The answer of a cache as a read of the store behind it; it has failed if it is none.

@@ -26,8 +26,8 @@ struct Copy {
 
 struct RowVersion {
   Value origin = nil;       ///< the version in which its stock was full
-  Time expires = never;     ///< of a tombstone: Time::min()
-  std::int64_t taken = 0;   ///< of that stock
+  Time expires = never;     ///< A tombstone has Time::min().
+  std::int64_t taken = 0;   ///< This much of that stock is gone.
   std::uint64_t token = 0;  ///< It rises with each conditional write that a store admits.
 };
 
@@ -37,7 +37,7 @@ class RowVersions {
   std::uint64_t next_token() { return ++tokens_; }
   bool contains(Value value) const { return versions_.find(value) != versions_.end(); }
 
-  /// A version that nobody has described has a full stock, and never expires.
+  /// A version that was never described has a full stock, and never expires.
   RowVersion at(Value value) const {
     const auto found = versions_.find(value);
     return found != versions_.end() ? found->second : RowVersion{value};

@@ -143,7 +143,7 @@ void FlowRules::before_settle(const ScenarioDraft& draft, ServiceSettings& servi
 
 void FlowRules::after_settle(ScenarioDraft& draft, ServiceSettings& service) const {
   if (is_application(service)) {
-    add_checkers(draft.services(), service);  // which expectations look for, whatever else is wrong
+    add_checkers(draft.services(), service);  // Expectations need them even after other errors.
     if (!depends_on_cycle(draft.services(), service)) resolve_steps(draft, std::array{&service});
   }
   if (calls_endpoints(service)) check_worker(draft, service);

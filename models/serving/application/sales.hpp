@@ -26,12 +26,12 @@ inline constexpr std::string_view tests_in_region = "tests a condition in the ca
 /// The stock of one row, from when it was last full.
 struct Stock {
   std::string_view seller;  ///< the service that reports on it
-  bool is_claim = false;    ///< of one key
+  bool is_claim = false;    ///< The stock is a single key.
   std::int64_t size = 0;
   std::int64_t returned = 0;
-  std::int64_t applied = 0;   ///< decrements that the store has made
-  std::int64_t sold = 0;      ///< and has confirmed
-  std::int64_t oversold = 0;  ///< when nothing was left
+  std::int64_t applied = 0;   ///< The store has made this many decrements.
+  std::int64_t sold = 0;      ///< It has confirmed this many of them.
+  std::int64_t oversold = 0;  ///< It confirmed these when nothing was left.
   std::int64_t sold_out = 0;  ///< decrements that found nothing left
   Time last_sale{};
   bool is_regional = false;  ///< Each region tests conditions by itself.

@@ -148,7 +148,7 @@ std::vector<GivenAction> actions_of(const Step& step) {
   remote(step.hold, Action::hold, "hold");
   const bool is_block = step.transaction && !step.steps.empty();
   if (!is_block) remote(step.transaction, Action::transaction, "transaction");
-  const bool is_query = !given.empty();  // whose own cost these two are
+  const bool is_query = !given.empty();  // A query's work and delay are its own cost.
   local(step.work && !is_query, Action::work, "work");
   local(step.delay && !is_query, Action::delay, "delay");
   if (is_block) remote(step.transaction, Action::transaction_block, "transaction");

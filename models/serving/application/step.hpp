@@ -44,9 +44,9 @@ enum class KeySource : std::uint8_t { request, fresh, random };
 
 enum class ReadPreference : std::uint8_t { leader };
 
-inline constexpr double max_items = 1e7;  ///< of a for_each
+inline constexpr double max_items = 1e7;  ///< This limit applies to each for_each.
 
-/// Of one request on average, with the endpoints that it calls.
+/// This limits the mean steps of one request, including the endpoints that it calls.
 inline constexpr double max_request_steps = 2 * max_items;
 
 /// What a request to an endpoint does, with the endpoints that it calls (control_flow.hpp).
@@ -95,22 +95,22 @@ struct Step {
 
   // Resolved by the rules:
   Action action = Action::work;
-  OperationKind kind = OperationKind::get;      ///< of its request
+  OperationKind kind = OperationKind::get;      ///< The step's request has this kind.
   bool safe = false;                            ///< see Request::safe
   std::optional<std::uint32_t> route;           ///< in Parameters::routes, if it sends a request
-  std::uint32_t endpoint = 0;                   ///< that a call runs, if an application gets it
-  std::optional<std::uint32_t> callee_service;  ///< that application, unless it is the step's own
+  std::uint32_t endpoint = 0;                   ///< A call to an application runs this endpoint.
+  std::optional<std::uint32_t> callee_service;  ///< It is set if that is another application.
   LockRole lock_role = LockRole::none;
   bool sells = false;                ///< its success counts for no_overselling
   std::uint32_t table_number = 0;    ///< from 1, the same in all services
-  bool caches = false;               ///< its service holds copies of rows from elsewhere
+  bool caches = false;               ///< Its service caches rows from elsewhere.
   bool is_tested_in_region = false;  ///< Its store tests a condition in the caller's region only.
   /// The route to the store whose history gets its request. For a get from a cache it is the store
   /// behind its miss.
   std::optional<std::uint32_t> recorded_at;
-  std::optional<CpuSplit> query_split;  ///< of its `work`, if its store has a cpu_fraction
+  std::optional<CpuSplit> query_split;  ///< It splits `work` if the store has a cpu_fraction.
   Body body;
-  FlowSummary callee;        ///< of the endpoint that it calls, if any
+  FlowSummary callee;        ///< It summarises the endpoint that the step calls, if any.
   bool may_not_end = false;  ///< a recursive call that only the limit on such calls is sure to end
   double min_runs = 0;       ///< for each request on average, whatever hits, misses or fails
   std::uint32_t number = 0;  ///< among all steps of its service

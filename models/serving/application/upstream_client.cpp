@@ -37,7 +37,7 @@ UpstreamClient::UpstreamClient(Context& context, const Route& route, const Clien
       all.insert(all.end(), nodes.begin(), nodes.end());
     }
     orders_.push_back(NodeOrder::of(called.contact, called.nodes, distance));
-    // Its limits are reported as towards the first node.
+    // Its limits are reported as if they applied to the first node.
     called.nodes.insert(called.nodes.begin(), all.begin(), all.end());
     called.keeper = called.name;  // it talks to replicas
     called.front_door = route.shard_front_door;
@@ -49,7 +49,7 @@ UpstreamClient::UpstreamClient(Context& context, const Route& route, const Clien
 }
 
 void UpstreamClient::reconfigure(const ClientSettings& settings) {
-  // A pool that is removed still has holders, who will return their connections to it.
+  // A removed pool still has holders, which will return their connections to it.
   constexpr std::int64_t unlimited = 1'000'000'000;
   call_ = settings.call;
   if (pool_) {

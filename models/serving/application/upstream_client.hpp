@@ -60,7 +60,7 @@ class UpstreamClient {
   std::optional<Upstream> with_shards_;  ///< the upstream, with their nodes as its own
   std::uint64_t turn_;
   CallSettings call_;
-  EndpointId peer_{};  ///< towards which its limits are reported
+  EndpointId peer_{};  ///< Its limits are reported towards this node.
   std::optional<Caller> caller_;
   std::optional<ConnectionPool> pool_;
   std::optional<StoreLog::Store> store_;

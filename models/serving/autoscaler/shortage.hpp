@@ -12,7 +12,7 @@ class Shortage {
  public:
   enum class Cause : std::uint8_t { startup, cooldown, rate_limit, maximum };
 
-  /// An evaluation has found too few nodes. Of equally frequent causes the latest counts.
+  /// Records that an evaluation found too few nodes. If causes tie, the latest counts.
   Cause add(Cause cause) {
     if (++count(cause) >= count(main_)) main_ = cause;
     return main_;

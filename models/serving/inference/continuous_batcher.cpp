@@ -144,7 +144,7 @@ std::int64_t ContinuousBatcher::steps_to_cover(const Engine& engine, double span
 EngineLoad ContinuousBatcher::load_of(const Engine& engine, const Prefill& prefill,
                                       double span) const {
   const double kv_cache = share(engine.reserved, kv_capacity_);
-  // The cache holds whole sequences: one with room for 2.9 of them is full with 2.
+  // The cache holds whole sequences, so a cache that fits 2.9 of them is full with 2.
   const double sequences_in_cache = std::floor(static_cast<double>(engine.batch_size()) / kv_cache);
   const std::int64_t places =
       std::min(max_batch_size_, static_cast<std::int64_t>(sequences_in_cache));

@@ -28,7 +28,7 @@ class DynamicBatcher final : public Scheduler {
   std::int64_t max_batch_size_;
   Distribution time_per_request_;
   std::deque<Job*> queue_;
-  std::vector<Alarm> idle_;  ///< of each engine; set while it has no batch
+  std::vector<Alarm> idle_;  ///< Each engine has one, set while it has no batch.
 };
 
 }  // namespace faultline::inference

@@ -36,8 +36,8 @@ Figures inference_metrics(const Parameters& parameters);
 /// The state of an engine, which runs one batch at a time. All are shares from 0 to 1.
 struct EngineLoad {
   double busy = 0;
-  /// Of its capacity. A batch that is a tenth full uses a tenth of the time that all its requests
-  /// share, since nine times as many could have shared it. This share grows in proportion to
+  /// The used share of its capacity. A batch that is a tenth full uses a tenth of its time, since
+  /// nine times as many requests could have shared it. This share grows in proportion to
   /// throughput, whereas a batching accelerator is always busy long before it saturates.
   double used = 0;
   double kv_cache = 0;

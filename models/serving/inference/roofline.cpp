@@ -20,10 +20,10 @@ constexpr double all_reduce_latency = 10e-6;
 
 constexpr double gibibyte = 1.073741824;  // in GB
 
-/// Memory as in AWS's instance data; the rest are data-sheet figures without sparsity, as quoted
-/// by stas00/ml-engineering (h100, h200, a100, l40s), store.sourcecode.com (l4), sysrqmts.com (t4)
-/// and Baseten's blog (a10g). Unconfirmed: the a10g's teraflops, link and 8-bit formats, and the
-/// last digits of the a100's 2.0 TB/s. 8-bit arithmetic is twice as fast.
+/// Memory as in AWS's instance data; the rest are data-sheet values without sparsity, as quoted by
+/// stas00/ml-engineering (h100, h200, a100, l40s), store.sourcecode.com (l4), sysrqmts.com (t4) and
+/// Baseten's blog (a10g). Unconfirmed: the a10g's teraflops, link and 8-bit formats, and the last
+/// digits of the a100's 2.0 TB/s. 8-bit arithmetic is twice as fast.
 struct AcceleratorSpec {
   std::string_view name;
   double teraflops;  ///< at 16 bits

@@ -21,10 +21,10 @@ std::string_view accelerator_name(Accelerator accelerator);
 void fill_in_shape(Parameters& parameters, Llm llm);
 
 struct Roofline {
-  /// Of one replica on `group` accelerators. The precision and the network's numbers must be set.
+  /// Models one replica on `group` accelerators. The precision and the network's shape must be set.
   Roofline(const Parameters& parameters, std::int64_t group);
 
-  /// Tokens that the KV cache holds; 0 if the weights leave no room.
+  /// Returns the tokens that the KV cache holds, or 0 if the weights fill the memory.
   std::int64_t kv_capacity() const;
   /// Seconds to prefill the tokens of a prompt from position `from` to position `to`.
   double prefill(double from, double to) const {

@@ -30,7 +30,7 @@ struct Object {
   Value value = nil;
   Bytes size = 0;
   Time expires = never;
-  std::vector<std::size_t> extents;  ///< of each chunk; empty if it is from before the run
+  std::vector<std::size_t> extents;  ///< Each chunk has one, unless the object predates the run.
 };
 
 /// An order to rebuild one piece of all chunks of an extent.
@@ -39,7 +39,7 @@ struct Repair {
   std::size_t piece;
 };
 
-/// Why chunks still lack pieces. Of several reasons the last in this list counts.
+/// Why chunks still lack pieces. If several reasons apply, the last in this list counts.
 enum class RepairState : std::uint8_t { too_few_pieces, waiting, no_spare, running };
 
 class Metadata {
@@ -48,13 +48,13 @@ class Metadata {
   static constexpr Duration heartbeat_timeout = std::chrono::seconds(3);
 
   Metadata(const Parameters& parameters, const ServiceView& service, std::uint64_t seed);
-  /// That of the node's service, which the first node creates.
+  /// Returns the metadata of the node's service. The first node creates it.
   static Metadata& of(Context& context, const Parameters& parameters);
 
   /// Null if the key has no object.
   std::shared_ptr<const Object> find(Key key, Time now) const;
   void commit(Key key, Object object, Time now);
-  /// Of all chunks but the last. It grows if an object would have over 10,000 parts, S3's limit.
+  /// The size of all chunks but the last. It grows to stay within S3's limit of 10,000 parts.
   Bytes chunk_size(Bytes object_size) const;
   std::size_t chunk_count(Bytes object_size) const;
   std::size_t extent_of(Key key, const Object& object, std::size_t chunk) const;

@@ -55,7 +55,7 @@ struct Parameters {
 
   // Derived.
   Code code;
-  /// Of a managed service, whose nodes only stand for it: the durability that its vendor states.
+  /// The durability that the vendor states, for a managed service whose nodes only represent it.
   std::optional<std::uint32_t> stated_nines;
   std::uint64_t workload_keys = 0;
   Distribution workload_size = Distribution::constant(0);

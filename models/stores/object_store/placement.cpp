@@ -55,7 +55,7 @@ NodeNumber Placement::replacement(std::size_t group, const Holders& holders, std
 }
 
 NodeNumber Placement::pick(const Holders& holders, std::uint64_t seed, const Usable& usable) const {
-  constexpr std::size_t draws = 32;  // then all nodes are tried in order
+  constexpr std::size_t draws = 32;  // After these, all nodes are tried in order.
   const std::size_t limit = one_per_zone_ ? 0 : holders.size();
   for (std::size_t max_in_zone = emptiest_zone(holders); max_in_zone <= limit; ++max_in_zone) {
     for (std::size_t attempt = 0; attempt < draws + zones_.size(); ++attempt) {

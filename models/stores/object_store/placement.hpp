@@ -25,7 +25,7 @@ class Placement {
   static constexpr std::size_t groups_per_node = 100;
   using Usable = std::function<bool(NodeNumber)>;
 
-  /// `zones`: of each node. Precondition: there is a failure domain for each piece.
+  /// `zones` has each node's zone. Precondition: there is a failure domain for each piece.
   Placement(const Parameters& parameters, const std::vector<std::uint32_t>& zones,
             RandomStream random);
 

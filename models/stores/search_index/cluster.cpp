@@ -19,7 +19,7 @@ ClusterState& state_of(const ServiceView& service, const Parameters& parameters)
 ClusterState::ClusterState(const Parameters& parameters, std::uint32_t nodes)
     : shards(parameters.shards.value_or(1)), has_started(nodes) {
   const std::uint32_t copies = 1 + parameters.replicas.value_or(0);
-  // With fewer shards than nodes, the copies of one shard follow those of the one before.
+  // With fewer shards than nodes, each shard's replicas follow those of the previous shard.
   const std::uint32_t stride = shards.size() < nodes && copies < nodes ? copies : 1;
   for (std::uint32_t shard = 0; shard < shards.size(); ++shard) {
     for (std::uint32_t copy = 0; copy < copies; ++copy) {
@@ -44,7 +44,7 @@ bool Membership::hears(std::uint32_t node) const {
   return node == context_.number() || (heard && context_.elapsed() - *heard < failure_timeout_);
 }
 
-/// Of an even number of nodes the last has no vote, as in Elasticsearch.
+/// With an even number of nodes, the last has no vote, as in Elasticsearch.
 template <class Agrees>
 bool Membership::majority(Agrees agrees) const {
   const std::size_t voters = peers_.size() - 1 + peers_.size() % 2;
@@ -72,7 +72,7 @@ void Membership::review() {
   if (state_.master != context_.number() || !has_master()) return;
   const auto failed = [&](std::uint32_t node) { return !hears(node); };
   for (ClusterState::Shard& shard : state_.shards) {
-    // The last copies stay in the set: only they can bring the shard back.
+    // The last replicas stay in the set, since only they can bring the shard back.
     if (!std::ranges::all_of(shard.in_sync, failed)) std::erase_if(shard.in_sync, failed);
   }
 }

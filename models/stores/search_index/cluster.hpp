@@ -1,4 +1,4 @@
-// Which nodes are alive, which is the master, and which copies of each shard are in sync.
+// Which nodes are alive, which is the master, and which replicas of each shard are in sync.
 #pragma once
 
 #include <cstdint>
@@ -15,7 +15,7 @@ namespace faultline::search_index {
 /// only the master and nodes in touch with it change.
 struct ClusterState {
   struct Shard {
-    std::vector<std::uint32_t> nodes;    ///< that have a copy
+    std::vector<std::uint32_t> nodes;    ///< These nodes have a replica.
     std::vector<std::uint32_t> in_sync;  ///< those with every acknowledged write; the primary first
   };
   ClusterState(const Parameters& parameters, std::uint32_t nodes);
@@ -43,7 +43,7 @@ class Membership {
   /// Writes need a master, and a master needs a majority.
   bool has_master() const;
   Heartbeat heartbeat() const;
-  /// Takes over if a majority has lost the master. As master, drops the copies of failed nodes from
+  /// Takes over if a majority has lost the master. As master, drops the shards of failed nodes from
   /// the in-sync sets, which promotes replicas.
   void review();
 

@@ -54,8 +54,8 @@ Task<SearchIndex::Answered> SearchIndex::call_node(std::uint32_t node, Message m
   co_return answered;
 }
 
-/// Tries the copies of a shard, that with the fewest unanswered calls first: a simple form of
-/// adaptive replica selection.
+/// Tries a shard's replicas, the one with the fewest unanswered calls first. This is a simple form
+/// of adaptive replica selection.
 template <class Message>
 Task<SearchIndex::Answered> SearchIndex::call_any_copy(Message message, Time deadline) {
   std::vector<std::uint32_t> copies = in_sync(message.shard);

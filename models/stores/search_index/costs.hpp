@@ -18,7 +18,7 @@ inline constexpr Duration work_per_fetch = std::chrono::microseconds(20);
 struct Cost {
   Duration cpu{0};
   Bytes disk = 0;
-  std::uint64_t comparisons = 0;  ///< of vectors
+  std::uint64_t comparisons = 0;  ///< It counts compared vectors.
 };
 
 /// Bytes of a document's vector and graph links that searches need in memory; 0 for text.
@@ -28,7 +28,7 @@ Bytes stored_size(const Parameters& parameters, double size);
 /// Vectors that an HNSW search with `candidates` compares in a graph of `vectors`.
 double hnsw_comparisons(double vectors, double candidates);
 
-/// Of finding the best `hits` in `copy`, if the share `uncached` of the vectors is on disk only.
+/// The cost of finding the best `hits` in `copy`, if the share `uncached` of vectors is on disk.
 Cost search_cost(const Parameters& parameters, const ShardCopy& copy, std::uint32_t hits,
                  double uncached, RandomStream& random);
 /// CPU time to add a document of `size` to the buffer of `copy`.

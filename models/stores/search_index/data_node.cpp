@@ -1,4 +1,4 @@
-// The data node: indexes, refreshes, merges, searches and recovers its shard copies.
+// The data node indexes, refreshes, merges, searches and recovers its replicas of shards.
 #include <algorithm>
 #include <utility>
 
@@ -15,7 +15,7 @@ constexpr ResourceKind search_queue{"search_queue", "search queue", resources::p
                                     "search_queue"};
 constexpr Bytes hit_size = 16;  // an id and a score
 constexpr Bytes recovery_chunk_size = 500'000;
-constexpr double recovery_bandwidth = 40e6;  // of a node, in bytes a second
+constexpr double recovery_bandwidth = 40e6;  // This is per node, in bytes a second.
 
 }  // namespace
 

@@ -37,7 +37,7 @@ struct QueryShard {
   using Reply = ShardReply;
   std::uint32_t shard = 0;
   std::uint32_t hits = 0;
-  Bytes size = 0;  ///< of the query's vector
+  Bytes size = 0;  ///< This is the size of the query's vector.
   Time deadline = never;
   static bool once() { return true; }
   Bytes bytes() const { return bytes_beside_data + size; }

@@ -9,7 +9,7 @@ namespace faultline::search_index {
 inline constexpr EventKind searches = counter_metric("searches");
 inline constexpr EventKind merged_hits = samples_of("merged hits");
 inline constexpr EventKind compared_vectors = samples_of("compared vectors");
-/// These count at every copy.
+/// These count at every replica.
 inline constexpr EventKind refreshed_documents = samples_of("refreshed documents");
 inline constexpr EventKind visibility_delay = samples_of("visibility delay", Unit::duration);
 inline constexpr EventKind indexed_bytes = samples_of("indexed bytes", Unit::size);

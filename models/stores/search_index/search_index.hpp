@@ -75,7 +75,7 @@ class SearchIndex final : public ModelNode<SearchIndex> {
     ShardReply reply;
     std::uint32_t node = 0;
   };
-  /// What a crash takes from a shard copy.
+  /// The state of a shard's replica that a crash loses.
   struct OpenCopy {
     std::vector<Time> unrefreshed;  ///< when each document in the buffer was indexed
     std::set<std::size_t> merging;  ///< tiers

@@ -1,4 +1,4 @@
-// One copy of a shard on disk: immutable segments, and the documents that wait for a refresh.
+// One replica of a shard on disk: immutable segments, and the documents that await a refresh.
 #pragma once
 
 #include <cstddef>
@@ -52,7 +52,7 @@ class ShardCopy {
     }
   }
   std::size_t segments() const;
-  /// With the buffer.
+  /// The total includes the buffer.
   Segment total() const { return Segment(searchable_) += buffer_; }
   const Segment& searchable() const { return searchable_; }
 

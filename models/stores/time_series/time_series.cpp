@@ -13,7 +13,7 @@ namespace {
 
 constexpr double log_sample_size = 6;
 constexpr double point_size = 16;
-constexpr double max_points = 1000;  // a dashboard chooses its step so
+constexpr double max_points = 1000;  // A dashboard chooses its step to stay below this.
 constexpr std::uint32_t max_in_progress = 10'000;
 constexpr ResourceKind request_queue{"request_queue", "request queue", resources::pool};
 constexpr Duration write_timeout = std::chrono::seconds(5);

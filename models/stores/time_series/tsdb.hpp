@@ -36,7 +36,7 @@ struct Durable : DurableState {
 struct Scan {
   double samples = 0;
   double points = 0;      ///< in time
-  double disk_bytes = 0;  ///< of those in blocks
+  double disk_bytes = 0;  ///< This much is read from blocks.
 };
 
 /// The sizes that follow from a node's disk.
@@ -46,7 +46,7 @@ class Tsdb {
 
   double head_series(Time now) const;
   double memory(Time now) const { return head_series(now) * parameters_.series_memory; }
-  /// Of the head and the blocks, without the write-ahead log.
+  /// Returns the size of the head and the blocks, without the write-ahead log.
   double disk_size(Time now) const;
   /// Bytes of a sample, averaged over its life: downsampling shrinks it.
   double lifetime_sample_size() const;
@@ -65,7 +65,7 @@ class Tsdb {
   const Parameters& parameters_;
   const Durable& disk_;
   double sample_size_;
-  Duration raw_age_;  ///< up to which samples are raw
+  Duration raw_age_;  ///< Samples are raw up to this age.
 };
 
 }  // namespace faultline::time_series

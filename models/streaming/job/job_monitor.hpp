@@ -60,7 +60,7 @@ class JobMonitor : public messaging::GroupMonitor {
   /// It lives here because the monitor outlives all nodes.
   virtual MetadataStore& store() = 0;
 
-  /// Of the topics that the job reads.
+  /// Returns the partitions of the topics that the job reads.
   const std::vector<std::uint32_t>& partitions() const { return partitions_; }
   commit_log::GroupOffsets offsets() const { return commit_log::GroupOffsets(*this); }
 

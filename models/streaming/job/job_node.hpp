@@ -158,7 +158,7 @@ class JobNode : public ModelNode<JobNode> {
   Sink sink_;
   Member identity_;
   int cores_held_ = 0;
-  std::uint32_t term_ = 0;  ///< of its own lease; 0 unless it coordinates
+  std::uint32_t term_ = 0;  ///< This is its lease's term, or 0 unless it coordinates.
   std::optional<EndpointId> coordinator_;
   std::map<EndpointId, Contacted> members_;
   std::map<EndpointId, Time> dead_;  ///< the last incarnation of each that is known to have died

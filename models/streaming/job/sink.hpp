@@ -1,7 +1,7 @@
 // The sink of a job: it writes results to the upstreams after the first, and makes them visible.
 //
 // Results that must take effect exactly once are first kept in a Transaction, which becomes part of
-// the job's stored progress. Whoever finds it there can commit it, or finish a commit that a crash
+// the job's stored progress. Any node finding it can commit it, or finish a commit that a crash
 // has interrupted (Flink's write-ahead sink). The writes in flight at that crash are sent again.
 #pragma once
 
@@ -21,7 +21,7 @@ class JobMonitor;
 /// An input record on its way to the sink. The records of one result are adjacent.
 struct Output {
   enum class Kind : std::uint8_t {
-    part,    ///< of the next result
+    part,    ///< The record belongs to the next result.
     result,  ///< the last record of a result, which has its key and size
     late     ///< left out of all results
   };
@@ -33,7 +33,7 @@ struct Output {
 std::vector<Output> aggregate_by_key(const std::vector<messaging::RecordId>& records,
                                      const messaging::BrokerMonitor& broker);
 
-/// It is kept outside the job's nodes, so all who have it see the same.
+/// It is kept outside the job's nodes, so all of them see the same state.
 struct Transaction {
   std::vector<Output> outputs;
   std::size_t committed = 0;  ///< how many of them are visible

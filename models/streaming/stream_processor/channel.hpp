@@ -18,7 +18,7 @@ struct Element {
   Time time{};  ///< a record's event time, or the watermark
 };
 
-/// The writer waits for room before it takes its next input, so all that one input causes fits.
+/// The writer waits for space before it takes its next input, so all output of one input fits.
 struct Channel {
   Channel(Endpoint& endpoint, std::size_t size)
       : capacity(size), filled(endpoint), drained(endpoint) {}

@@ -28,7 +28,7 @@ inline constexpr EventKind late_records = counter_metric("late_records");
 const Figures& stream_metrics();
 
 struct CheckpointStore : streaming::MetadataStore {
-  std::map<std::uint32_t, PartitionState> partitions;  ///< of the last completed checkpoint
+  std::map<std::uint32_t, PartitionState> partitions;  ///< It has the last completed checkpoint.
   bool deployed = false;                               ///< the job has run before
 };
 

@@ -101,7 +101,7 @@ Task<> Pipeline::run_source() {
   }
 }
 
-/// The same in every replay, and for every job with this `event_delay`.
+/// The time is the same in every replay, and for every job with this `event_delay`.
 Time Pipeline::event_time(messaging::RecordId id) const {
   constexpr Duration max_delay = std::chrono::hours(24 * 365 * 100);
   RandomStream of_record(scatter(context_.endpoint().world().seed) ^ id, "event delay");

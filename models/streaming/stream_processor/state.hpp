@@ -33,11 +33,11 @@ class Window {
 
 /// State is kept by partition, so a restart can give each partition to another node.
 struct PartitionState {
-  std::uint64_t offset = 0;          ///< of the next record to read
+  std::uint64_t offset = 0;          ///< The next record to read has this offset.
   std::map<Time, Window> windows{};  ///< by their end
 };
 
-/// Of one pipeline, of one node, or of the whole job, which is a checkpoint.
+/// The state of one pipeline, of one node, or of the whole job. The last is a checkpoint.
 struct Snapshot {
   std::map<std::uint32_t, PartitionState> partitions;
   streaming::Transactions transactions;

@@ -35,14 +35,14 @@ struct LeaderLock {
   bool demoted_needlessly = false;
 };
 
-/// That of the node's replica group. Until `first_leader` takes it, it is reserved for `ttl`.
+/// Returns the replica group's lock. Until `first_leader` takes it, it is reserved for `ttl`.
 LeaderLock& leader_lock(const Context& context, EndpointId first_leader, Duration ttl);
 
 /// Whether the node is on the side of a coordinator that is not deployed, as round trips to the
 /// hosts show within `timeout`.
 Task<bool> reaches_coordinator(Context& context, std::span<const EndpointId> voters,
                                Duration timeout);
-/// The same as an obstacle, without the round trips.
+/// Returns the answer of reaches_coordinator() as an obstacle, without the round trips.
 Obstacle without_coordinator(Context& context, std::span<const EndpointId> voters);
 
 }  // namespace faultline::leader_follower

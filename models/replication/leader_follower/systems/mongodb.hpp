@@ -133,7 +133,7 @@ class PullReplication final : public Feedback, FailoverContext {
   // Each counts from the end of a long poll of half the election timeout.
   /// 5 s for the poll's answer, and 7 s for one more attempt.
   static constexpr Duration fetch_timeout = std::chrono::seconds(12);
-  /// Of replSetUpdatePosition.
+  /// This is the timeout of replSetUpdatePosition.
   static constexpr Duration report_timeout = std::chrono::seconds(30);
 
   /// `heard`: when `source` last sent anything. Its answer, or a reset, ends both calls at once.

@@ -60,7 +60,7 @@ struct SentinelPong {
 /// What a node and its sentinel say of the leader of a term, and of themselves.
 struct SentinelView {
   static constexpr std::string_view name = "sentinel view";
-  Position end{};  ///< of its log
+  Position end{};  ///< Its log ends here.
   bool down = false;
   bool vetoes = false;  ///< it is that leader, or with replicas_confirm still hears it
   bool promotable = false;

@@ -16,7 +16,7 @@ class RedisSentinel final : public FailoverMonitor {
  public:
   using FailoverMonitor::FailoverMonitor;
 
-  /// A replaced Redis master starts as a master, and follows nobody until it is converted. The
+  /// A replaced Redis master starts as a master, and follows no node until it is converted. The
   /// sentinels list it as a replica meanwhile, so it gets reads but no writes.
   void started(bool first_boot) override {
     FailoverMonitor::started(first_boot);

@@ -147,8 +147,8 @@ void Lock::take_over(Term term) {
   watch_leader();
 }
 
-/// Of one request to a deployed store. Patroni divides retry_timeout among etcd's members; a
-/// smaller or larger store counts as one of the usual 3 to 5.
+/// Returns the timeout of one request to a deployed store. Patroni divides retry_timeout among
+/// etcd's members. A smaller or larger store counts as one of the usual 3 to 5.
 Duration Lock::store_timeout() const {
   const auto& stores = context_.service().upstreams;
   if (stores.empty()) return poll_timeout();
@@ -215,7 +215,7 @@ Task<> Lock::compete() {
   }
   std::vector<EndpointId> rivals = group.peers();
   if (is_forced) rivals.clear();
-  if (heir_of_ == term) std::erase(rivals, lock_.holder);  // which may have stopped by now
+  if (heir_of_ == term) std::erase(rivals, lock_.holder);  // It may have stopped by now.
   auto votes = ask(rivals, VoteRequest{term + 1, writer.persisted_end(), true, lock_.released});
   co_await votes.all(poll_timeout());
   if (votes.accepted() < votes.size() && !resumes_promotion()) co_return;

@@ -140,10 +140,10 @@ class Lock final : public FailoverProtocol {
   Time renewed_{};
   Time looped_{};         ///< when its last successful pass began
   Time recorded_{};       ///< when the store last committed its status
-  Duration loop_wait_{};  ///< these three as of the last renewal
+  Duration loop_wait_{};  ///< This and the next two are as of the last renewal.
   Duration lease_{};
   bool failsafe_ = false;
-  std::size_t acks_ = 0;  ///< that a write waits for at present
+  std::size_t acks_ = 0;  ///< A write now waits for this many followers.
   Index commit_at_renewal_ = 0;
 };
 

@@ -94,7 +94,7 @@ Obstacle Lock::without_quorum(const Inquiry& inquiry) const {
   write.kind = OperationKind::put;
   Obstacle found = Inquiry{inquiry.world, write, self()}.obstacle_among(
       context_.service().upstreams.front().nodes);
-  // While the lock of a lost leader lasts, nobody needs a store that is only slow or electing.
+  // While a lost leader's lock lasts, a store that is only slow or electing is no obstacle.
   const bool only_waits = !is_free() && !inquiry.reaches(self(), lock_.holder);
   if (!found || (only_waits && is_transient(*found.kind))) return {};
   for (const EndpointId each : group.peers()) {

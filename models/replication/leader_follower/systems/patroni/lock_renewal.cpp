@@ -67,7 +67,7 @@ bool Lock::still_holds(Term term) {
   return leadership.leads(term) && lock_.term == term;
 }
 
-/// Its position in the log and its standbys. No renewal waits for that.
+/// Writes its position in the log and its standbys to the store. No renewal waits for that.
 Task<bool> Lock::write_status(Term term) {
   const Time asked = now();
   const bool written = co_await writes_lock(store_timeout());

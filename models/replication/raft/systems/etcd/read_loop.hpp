@@ -93,7 +93,7 @@ class ReadLoop final : public IndexReads {
   bool reading_by_index_ = false;  ///< serve_reads_by_index() runs
   std::uint64_t index_round_ = 0;
   std::uint64_t last_answered_round_ = 0;   ///< the leader has named read_index_
-  std::uint64_t last_confirmed_round_ = 0;  ///< and this server has applied it
+  std::uint64_t last_confirmed_round_ = 0;  ///< This server has applied read_index_.
   Index read_index_ = 0;
   WaitingLine<std::uint64_t> index_replies_;
   WaitingLine<std::uint64_t> index_reads_;
