@@ -38,7 +38,7 @@ class Row:
     unit: str
     real: float
     simulated: float
-    cause: str = ""  # of a known difference
+    cause: str = ""  # This explains a known difference.
     tolerance: float = 0.10
 
 

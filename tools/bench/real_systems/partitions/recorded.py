@@ -20,7 +20,7 @@ class Run:
     load_average: float | None
     linearizable: str  # the verdict of faultline check
     values: Values
-    source: str = ""  # of values that this program did not measure
+    source: str = ""  # It names the source of values that this program did not measure.
 
 
 def read() -> list[Run]:
