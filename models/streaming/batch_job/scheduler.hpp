@@ -90,7 +90,7 @@ class Scheduler {
   AttemptId last_id_;
   std::map<EndpointId, Executor> executors_;
 
-  // Of the current run.
+  // These members describe the current run of the job.
   bool running_ = false;
   std::vector<JobTask> tasks_;
   std::deque<std::size_t> waiting_;

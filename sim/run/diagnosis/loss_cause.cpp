@@ -39,7 +39,7 @@ Stops replication_stops(const Run& run) {
   return stops;
 }
 
-/// Of a write that a failure has lost.
+/// Returns the kind of failure that rolled back an acknowledged write.
 std::optional<LossKind> cause_of_rollback(const Run& run, const Reigns& reigns, const Stops& stops,
                                           const LostWrite& lost, bool forgets) {
   const Operation write = run.history().operations[lost.write];

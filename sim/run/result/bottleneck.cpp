@@ -57,7 +57,7 @@ struct LoadAnalysis::Candidate {
   MeteredResource resource = MeteredResource::network;
   std::string link;
   double utilisation = 0;
-  std::optional<ResourceUsage> declared{};  ///< by a model; then it is judged as threads are
+  std::optional<ResourceUsage> declared{};  ///< A model's own resource is ranked like threads.
   std::string_view noun{};  ///< what a model calls the pool that it meters as threads
 
   bool saturated() const { return utilisation >= saturation; }
@@ -202,7 +202,7 @@ std::vector<LoadAnalysis::Candidate> LoadAnalysis::candidates(const Stretch& str
     if (!utilisation.is_number()) continue;
     all.push_back({std::nullopt, MeteredResource::network, link, utilisation.get<double>()});
   }
-  // Of the overloaded links of one route, the narrowest holds up the others.
+  // If several links of one route are overloaded, the narrowest is the bottleneck.
   const std::span links(all.begin() + first_link, all.end());
   cold_sort(links, std::greater{}, &Candidate::utilisation);
   for (Candidate& link : links) link.utilisation = std::min(1.0, link.utilisation);

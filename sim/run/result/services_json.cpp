@@ -287,7 +287,7 @@ class ServiceAnalyst {
     std::uint64_t operations = 0;
     for (std::size_t workload = 0; workload < tallies_.size(); ++workload) {
       const std::uint32_t target = target_of(scenario_, workload);
-      // Those who are told of what others write ask nothing of whoever stands behind.
+      // Subscribers send no requests to the services behind their target.
       if (is_passive(scenario_.workloads[workload]) && target != index) continue;
       if (reaches(scenario_.services, target, static_cast<std::uint32_t>(index))) {
         operations += tallies_[workload][phase].all.operations;
@@ -339,7 +339,7 @@ class ServiceAnalyst {
     return 1 / share;
   }
 
-  /// How many times as many requests as the mean the busiest node, or copy, took.
+  /// Returns the requests of the busiest node or shard, as a multiple of the mean.
   static std::optional<double> imbalance(const std::vector<std::uint64_t>& requests,
                                          std::optional<double> members) {
     double all = 0;
@@ -353,7 +353,7 @@ class ServiceAnalyst {
     return most * static_cast<double>(requests.size()) / all;
   }
 
-  /// Those of the figures that not every service has which keeps data.
+  /// Returns the metrics that are not common to all stores.
   static Json own_figures(const Figures& figures) {
     Json own = Json::array();
     const Figures& shared = faultline::figures_of_replicas();

@@ -18,7 +18,7 @@ namespace {
 struct MeanRate {
   const WorkloadSettings& workload;
 
-  /// Of stages, the load that they start with, unless that is none.
+  /// A workload with stages counts with the load that it starts with, unless that is zero.
   double initial_load() const {
     const LoadCurve curve = load_curve(workload);
     const Duration active = workload.stop - workload.start;

@@ -167,7 +167,7 @@ class Shrinker {
     return false;
   }
 
-  /// Whether the number of its copies, or else of its nodes, may shrink.
+  /// Whether the number of its shards, or else of its nodes, may shrink.
   bool is_divisible(std::uint32_t position) const {
     if (full_.services[position].copies == 1) return declared_[position].nodes;
     bool divisible = false;
@@ -187,7 +187,7 @@ class Shrinker {
     }
   }
 
-  /// Each zone keeps its share of the nodes, or of the copies that begin there. They stay on their
+  /// Each zone keeps its share of the nodes, or of the shards that begin there. They stay on their
   /// hosts, so services share hosts as they do at full size.
   std::vector<HostId> remaining_hosts(std::uint32_t position) const {
     const ServiceSettings& service = full_.services[position];
@@ -380,7 +380,7 @@ class Shrinker {
     if (service.copies > 1) note_imbalance(position);
   }
 
-  /// Of n shards with k keys on average, the fullest has about k + sqrt(2 k ln n) (Raab and Steger,
+  /// The fullest of n shards with k keys on average has about k + sqrt(2 k ln n) (Raab and Steger,
   /// "Balls into Bins", 1998). Fewer shards hide that.
   void note_imbalance(std::uint32_t position) {
     constexpr double noticeable = 1.1;

@@ -24,7 +24,7 @@ namespace {
 constexpr Duration failback_delay = std::chrono::seconds(10);
 constexpr Duration failback_ramp = std::chrono::seconds(10);
 
-/// The nodes of a service as they stand before the copies of the one behind it.
+/// Returns the nodes of a service, grouped by the upstream shard that they stand in front of.
 Upstream guards_of(const Service& service) {
   const ServiceView& view = service.view();
   Upstream guards;
@@ -250,7 +250,7 @@ Route Clients::begin_call(std::size_t session, const Request& request, std::uint
   return route_for(request, nodes, shuffles ? draw >> 32U : turn, draw);
 }
 
-/// The nodes that can answer: those of the target, or of the copy that the map says.
+/// The nodes that can answer: those of the target, or of the shard that the map names.
 const NodeOrder& Clients::nodes_for(std::size_t session, const Request& request) {
   Client& client = client_of(session);
   const auto copy = map_ && !sessions_[session].lost ? map_->copy_for(request) : std::nullopt;

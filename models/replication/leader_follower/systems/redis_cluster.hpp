@@ -41,7 +41,7 @@ inline constexpr ObstacleKind outdated{
 
 class Cluster;
 
-/// Of a shard whose leader has changed, or is suspected.
+/// Gossip reports each shard whose leader has changed, or is suspected.
 struct ShardReport {
   EndpointId leader;
   Term term;
