@@ -11,7 +11,7 @@ JobManager::JobManager(streaming::JobNode& node, const Parameters& parameters)
       context_(node.context()),
       parameters_(parameters),
       store_(static_cast<StreamMonitor&>(node.job_monitor()).store()),
-      status_({node.term(), 0}),
+      status_{.attempt = {node.term(), 0}},
       changed_(context_.endpoint()) {
   restart();
 }
@@ -30,7 +30,7 @@ void JobManager::restart() {
 }
 
 void JobManager::begin_attempt(std::shared_ptr<const Plan> plan) {
-  status_ = JobStatus({status_.attempt.term, status_.attempt.number + 1});
+  status_ = {.attempt = {status_.attempt.term, status_.attempt.number + 1}};
   status_.plan = std::move(plan);
   acks_.clear();
   broadcast();

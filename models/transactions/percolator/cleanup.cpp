@@ -49,7 +49,7 @@ Task<> Percolator::announce(Timestamp start) {
   replace_locks(start, decision.commit, own(keys));
   std::vector<EndpointId> others = shards_.owners_of(keys);
   std::erase(others, self());
-  const CommitSecondary message(start, decision.commit, decision.statements);
+  const CommitSecondary message{{start, decision.commit, decision.statements}};
   while (!others.empty()) {
     auto replaced = ask(others, message);
     co_await replaced.until(others.size(), parameters_.timeout);

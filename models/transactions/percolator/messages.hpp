@@ -80,7 +80,6 @@ struct Replaced {
 struct CommitSecondary : CommitPrimary {
   static constexpr std::string_view name = "commit secondary";
   using Reply = Replaced;
-  using CommitPrimary::CommitPrimary;
 };
 
 /// From the coordinator: it will not be.
