@@ -36,7 +36,7 @@ std::optional<std::string> pool_of(const ServiceSettings& service) {
 /// any load, so only the share that new writes take counts.
 double demand_on(const Run& run, const ResourceUsage& usage, LoadWindow time) {
   const auto& backlog = run.recorder().backlogs(usage.key.of).worst();
-  if (usage.key.kind->name != "apply_threads" || !backlog || usage.utilisation < saturation)
+  if (!usage.key.kind->background || !backlog || usage.utilisation < saturation)
     return usage.utilisation;
   const auto& peak = backlog->longest;
   const auto& last = backlog->last;
@@ -57,7 +57,7 @@ struct LoadAnalysis::Candidate {
   MeteredResource resource = MeteredResource::network;
   std::string link;
   double utilisation = 0;
-  std::optional<ResourceUsage> declared{};  ///< A model declared it. It is ranked as threads are.
+  std::optional<ResourceUsage> declared{};  ///< A model's own resource is ranked like threads.
   std::string_view noun{};  ///< what a model calls the pool that it meters as threads
 
   bool saturated() const { return utilisation >= saturation; }
@@ -202,7 +202,7 @@ std::vector<LoadAnalysis::Candidate> LoadAnalysis::candidates(const Stretch& str
     if (!utilisation.is_number()) continue;
     all.push_back({std::nullopt, MeteredResource::network, link, utilisation.get<double>()});
   }
-  // The narrowest of a route's overloaded links holds up the others.
+  // If several links of one route are overloaded, the narrowest is the bottleneck.
   const std::span links(all.begin() + first_link, all.end());
   cold_sort(links, std::greater{}, &Candidate::utilisation);
   for (Candidate& link : links) link.utilisation = std::min(1.0, link.utilisation);
@@ -330,7 +330,7 @@ Json LoadAnalysis::bottlenecks_in(const Stretch& stretch) const {
     // A pool that is only as busy as the cores under it is not the limit. Nor is a replica's apply
     // thread, which lags without slowing any client down.
     named.push_back(std::ranges::max(all, {}, [](const Candidate& candidate) {
-      if (candidate.declared && candidate.declared->key.kind->name == "apply_threads") return 0.0;
+      if (candidate.declared && candidate.declared->key.kind->background) return 0.0;
       return candidate.utilisation * (candidate.resource == MeteredResource::threads ? 0.98 : 1);
     }));
   }

@@ -254,7 +254,7 @@ class ServiceAnalyst {
   Json slow_fsync(std::size_t index) const {
     constexpr double min_seconds = 0.002;
     const ServiceSettings& service = scenario_.services[index];
-    if (!is_set_to(service, "durability", "fsync") || commits_asynchronously(service) ||
+    if (!has_durability(service, "fsync") || commits_asynchronously(service) ||
         service.hosts.empty())
       return nullptr;
     double mean = std::numeric_limits<double>::infinity();
@@ -262,7 +262,8 @@ class ServiceAnalyst {
       mean = std::min(mean, scenario_.topology.hosts[index_of(host)].settings.disk.fsync.mean());
     }
     if (mean < min_seconds || std::isinf(mean)) return nullptr;
-    return {{"mean", mean}, {"blocks_reads", is_set_to(service, "log_sync", "blocking")}};
+    return {{"mean", mean},
+            {"blocks_reads", is_set_to(service, ParameterInfo::Role::log_sync, "blocking")}};
   }
 
   /// In the order in which they first had a leader; none if the service stays within one region.
@@ -286,7 +287,7 @@ class ServiceAnalyst {
     std::uint64_t operations = 0;
     for (std::size_t workload = 0; workload < tallies_.size(); ++workload) {
       const std::uint32_t target = target_of(scenario_, workload);
-      // Those who are told of what others write ask nothing of whoever stands behind.
+      // Subscribers send no requests to the services behind their target.
       if (is_passive(scenario_.workloads[workload]) && target != index) continue;
       if (reaches(scenario_.services, target, static_cast<std::uint32_t>(index))) {
         operations += tallies_[workload][phase].all.operations;
@@ -338,7 +339,7 @@ class ServiceAnalyst {
     return 1 / share;
   }
 
-  /// How many times as many requests as the mean the busiest node, or copy, took.
+  /// Returns the requests of the busiest node or shard, as a multiple of the mean.
   static std::optional<double> imbalance(const std::vector<std::uint64_t>& requests,
                                          std::optional<double> members) {
     double all = 0;
@@ -352,7 +353,7 @@ class ServiceAnalyst {
     return most * static_cast<double>(requests.size()) / all;
   }
 
-  /// Lists the metrics that not every store has.
+  /// Returns the metrics that are not common to all stores.
   static Json own_figures(const Figures& figures) {
     Json own = Json::array();
     const Figures& shared = faultline::figures_of_replicas();

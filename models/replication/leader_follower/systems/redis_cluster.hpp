@@ -41,7 +41,7 @@ inline constexpr ObstacleKind outdated{
 
 class Cluster;
 
-/// Of a shard whose leader has changed, or is suspected.
+/// Gossip reports each shard whose leader has changed, or is suspected.
 struct ShardReport {
   EndpointId leader;
   Term term;
@@ -53,8 +53,6 @@ struct ClusterGossip {
   using Reply = void;
   using Handler = Cluster;
   enum class Kind : std::uint8_t { ping, pong };
-  ClusterGossip(Kind what, EndpointId declared, Shared<std::vector<ShardReport>> known)
-      : kind(what), failed(declared), news(std::move(known)) {}
   Kind kind;
   EndpointId failed;  ///< a leader that the sender has just declared failed
   Shared<std::vector<ShardReport>> news;
