@@ -6,7 +6,7 @@ import {join} from 'node:path';
 import {after, test} from 'node:test';
 
 import {
-  closeBrowser, needsServer, openPage, site, startLab, startServer, withState,
+  closeBrowser, needsServer, openPage, startLab, startServer, withState,
 } from './lab.mjs';
 import {eventually, Tab} from './tabs.mjs';
 
@@ -144,26 +144,6 @@ test('edits survive a reload when the storage has no room for Undo', async (t) =
   for (let i = 0; i < 5; i++) await tab.rename(`Edit ${i}`);
   await tab.reload();
   await eventually(async () => (await tab.screen()).heading, 'Edit 4');
-});
-
-test('the storage of release 0.9 opens', async (t) => {
-  const {lab, tab, page} = await begin(t);
-  const text = (await withState(page, ({text}) => text.value)).replace('First', 'Earlier');
-  const version = await withState(page, ({file}) => file.value.version);
-  const saved = {
-    ...{place: 'new', file: 'new', version, address: '#open=new', text, hasOwnEdits: true, time: 1},
-    ...{tab: 'JSON', selection: null, comparison: null, suggestedText: '', wantsControls: false},
-    ...{mechanismView: null, anomalyKind: 'stale', chosenCharts: {}, chosenRows: []},
-    ...{chosenExperiment: 0, query: '', solvedIds: []},
-  };
-  // It has the lab's storage, but does not run its code.
-  await page.goto(lab.url + (site ? 'lab.js' : 'lab/page/icon.svg'));
-  await page.evaluate(([key, json]) => {
-    sessionStorage.clear();
-    sessionStorage.setItem(key, json);
-  }, [site ? new URL(lab.url).pathname : '/', JSON.stringify(saved)]);
-  await tab.visit(lab.url);
-  await tab.shows(design('Earlier', false));
 });
 
 test('edits outlast a restart on the same port', needsServer('it restarts it'), async (t) => {

@@ -93,10 +93,10 @@ export async function openAddress(initial) {
   const namesLatest = isLink(hash) ? hash === latest?.address : wanted === latest?.place;
   const isReload = history.state?.entry ? history.state.entry === latest?.entry : namesLatest;
   // Unsaved work comes back first, so that another address has to ask before it replaces the work.
-  const isRestored = latest && (isReload || latest.hasOwnEdits || latest.displaced?.length > 0);
+  const isRestored = latest && (isReload || latest.hasOwnEdits || latest.displaced.length > 0);
   if (isRestored) await restore(latest, true);
   else if (!namesAny) await goTo(wanted, taught?.runs);
-  enter((isRestored && latest.entry) || newEntry());
+  enter(isRestored ? latest.entry : newEntry());
   if (namesAny && !(isRestored && isReload)) await followAddress();
   else history.replaceState({entry: shown.entry}, '');
   track();

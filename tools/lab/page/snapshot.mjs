@@ -13,10 +13,7 @@ import {chosenCharts} from './screen/charts.mjs';
 import * as state from './state.mjs';
 import {tryStorage} from './storage.mjs';
 
-/**
- * @typedef {Record<string, any>} Snapshot  As remember() writes it. Those of earlier releases lack
- *   some of its keys.
- */
+/** @typedef {Record<string, any>} Snapshot  It is what remember() writes. */
 
 const {tab, selection, comparison, suggestedText, wantsControls, past, future} = state;
 const ofEntry = {
@@ -67,7 +64,7 @@ export function remember(entry) {
 /** @param {Snapshot} saved @param {boolean} isLatest */
 function apply(saved, isLatest) {
   for (const [name, each] of Object.entries({...ofEntry, ...(isLatest && ofTab)})) {
-    if (name in saved) each.value = saved[name];
+    each.value = saved[name];
   }
   if (isLatest) state.startTime.value = saved.time;
   // While the text is no JSON, the screen shows the last text that was.
