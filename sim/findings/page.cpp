@@ -8,6 +8,7 @@
 
 #include "sim/findings/comparison/comparison.hpp"
 #include "sim/findings/comparison/products.hpp"
+#include "sim/findings/notes/notes.hpp"
 #include "sim/findings/page_parts.hpp"
 #include "sim/findings/topics.hpp"
 #include "sim/summary/loss_window.hpp"
@@ -199,6 +200,19 @@ Names shared_phrases(const std::vector<PageSetup>& setups) {
   return shared;
 }
 
+void add_notes(Page& page, const Summary& run) {
+  const bool is_single = !run.trials.known();
+  for (const Workload& each : run.workloads) {
+    if (is_single) add_workload_notes(page.notes, each);
+  }
+  for (const Service& each : run.services) {
+    add_service_notes(page.notes, run, each);
+    if (is_single && each.parts && each.parts->size() > 1)
+      page.details.push_back(parts_table(each));
+  }
+  if (run.cost) add_bill_notes(page.notes, run);
+}
+
 Page page_of_run(const ComparedRun& run, const PageSetup& setup, bool with_details) {
   const Summary& summary = run.summary;
   Page page{run.name, setup, findings_of_run(summary), {timeline_of(summary, "served")}};
@@ -222,11 +236,13 @@ Page page_of_run(const ComparedRun& run, const PageSetup& setup, bool with_detai
     page.tables.push_back(std::move(paths));
   add_events(page, {run}, {run.name});
   add_trends({run}, page.timelines);
+  page.bill = bill_table(summary);
   if (with_details) {
     page.details = phase_tables(summary);
     page.details.push_back(load_table(summary));
     if (summary.trials.known() && !summary.checks.empty())
       page.details.push_back(held_table(summary));
+    add_notes(page, summary);
   }
   add_legends(page, summary);
   return page;
@@ -234,7 +250,7 @@ Page page_of_run(const ComparedRun& run, const PageSetup& setup, bool with_detai
 
 Page page_of_comparison(const ComparedRuns& runs, std::vector<PageSetup> setups,
                         const std::vector<summary::DifferingSetting>& settings, bool with_details) {
-  // Of different systems, only their parts are in question, and not each of their defaults.
+  // A comparison of different systems asks about their parts, and not about each of their defaults.
   const bool presets_differ = std::ranges::any_of(
       settings, [](const auto& each) { return each.setting.ends_with(".preset"); });
   for (PageSetup& setup : setups) {

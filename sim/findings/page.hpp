@@ -25,7 +25,7 @@ struct Effect {
   std::string
       otherwise;  ///< This one is told if it is zero, and one of `settings` was asked about.
   Names settings;
-  bool answers_faults = false;  ///< That it did nothing is news only if a fault lay behind it.
+  bool answers_faults = false;  ///< That it did nothing is told only if a fault lay behind it.
   FAULTLINE_FIELDS(service, metric, pool, title, otherwise, settings, answers_faults)
 };
 
@@ -67,6 +67,18 @@ struct Timeline {
   FAULTLINE_FIELDS(from, to, lines, faults, trend, name)
 };
 
+/// A statement that --verbose and the report add. It has either a text or clauses.
+struct Note {
+  std::string id;  ///< docs/reference/output/findings.md lists the IDs.
+  std::string of;  ///< The workload or service that the note is about, if there is one.
+  std::string text;
+  Names clauses{};  ///< Semicolons join them, and the terminal breaks lines only between them.
+  Tone tone = Tone::plain;
+  FAULTLINE_FIELDS(id, of, text, clauses, tone)
+};
+
+using Notes = std::vector<Note>;
+
 struct Page {
   std::string title{};  ///< A comparison has none.
   PageSetup setup{};
@@ -77,7 +89,9 @@ struct Page {
   Names remarks{};              ///< These sentences close the short screen.
   Tables details{};             ///< --verbose and the report add them.
   Names events{};               ///< These sentences say what the system did, where no finding has.
-  FAULTLINE_FIELDS(title, setup, timelines, bars, tables, events, remarks, details)
+  Notes notes{};                ///< They accompany the details.
+  std::optional<Table> bill{};  ///< A run has it if its scenario has prices.
+  FAULTLINE_FIELDS(title, setup, timelines, bars, tables, events, remarks, details, notes, bill)
 };
 
 Page page_of_run(const summary::ComparedRun& run, const PageSetup& setup, bool with_details);

@@ -65,6 +65,8 @@ struct LockHold {
   Measured deadlocks;  ///< It is known only if they may explain most of the time.
   std::string deadlocks_last;
   FAULTLINE_FIELDS(length, commit, commit_waits_for, crosses_regions, deadlocks, deadlocks_last)
+
+  bool is_mostly_before_commit() const { return commit < length / 2; }
 };
 
 /// A resource over some time, which may be the limit of an episode.

@@ -4,6 +4,7 @@
 #include <cmath>
 #include <set>
 
+#include "sim/model/event_kind.hpp"
 #include "sim/run/wording.hpp"
 #include "sim/scenario/json/document.hpp"
 #include "sim/summary/legacy.hpp"
@@ -50,7 +51,30 @@ Summary read_trials(const Json& trials) {
   return run;
 }
 
-void complete_service(Service& service, const Summary& run, const Json& json) {
+/// Collects why metrics have no confidence interval, by paths such as "latency.p99".
+void read_reasons(const Json& intervals, const std::string& path, Keyed<std::string>& reasons) {
+  if (!intervals.is_object()) return;
+  if (intervals.contains("why")) reasons[path] = string_at(intervals, {"why"});
+  for (const auto& [name, each] : intervals.items())
+    read_reasons(each, path.empty() ? name : fmt::format("{}.{}", path, name), reasons);
+}
+
+void complete_service(Service& service, const Summary& run, const Json& result) {
+  const Json& json = member_at(result, {"services", service.name});
+  service.keeps_data = member_at(json, {"claims"}).is_object();
+  service.full_nodes = number_at(result, {"extrapolation", "services", service.name, "full_nodes"});
+  for (const Json& event : member_at(result, {"events"})) {
+    if (string_at(event, {"event"}) == EventKind::leader_elected.name &&
+        string_at(event, {"service"}) == service.name)
+      service.elections.push_back({string_at(event, {"node"}), number_at(event, {"at"})});
+  }
+  if (number_at(result, {"events_omitted"}) > 0) service.elections.clear();
+  for (const Json& part : member_at(json, {"parts"})) {
+    for (const auto& [metric, value] : member_at(part, {"at_end"}).items()) {
+      if (!std::ranges::contains(service.part_metrics, metric))
+        service.part_metrics.push_back(metric);
+    }
+  }
   for (const std::string& name : service.upstream) {
     if (run.services[name].parts && member_at(json, {"calls", "all", name}).is_null())
       service.untraced.push_back(name);
@@ -287,9 +311,11 @@ Summary read_whole(const Json& result) {
   for (Workload& each : run.workloads) {
     read_member(member_at(result, {"workloads", each.name, "side_outages"}),
                 "workloads/" + each.name + "/side_outages", each.outages);
+    for (auto& [phase, intervals] : each.intervals)
+      read_reasons(member_at(result, {"workloads", each.name, "intervals", phase}), "",
+                   intervals.why_none);
   }
-  for (Service& each : run.services)
-    complete_service(each, run, member_at(result, {"services", each.name}));
+  for (Service& each : run.services) complete_service(each, run, result);
   for (Check& check : run.checks) {
     if (check.checker.empty()) recover_legacy_fields(check, run);
     check.guaranteed = check.passed() && check.model() == run.services[check.subject].guaranteed;

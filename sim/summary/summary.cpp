@@ -364,16 +364,17 @@ std::optional<LockHold> Summary::lock_hold(const std::string& service) const {
   if (!(length > 0)) return std::nullopt;
   const Measured commit = store.all().numbers("lock_commit_mean");
   const Measured trip = measured[service].region_round_trip;
+  LockHold hold{length,
+                commit,
+                store.waits_for("put"),
+                trip > 0 && commit > 0.8 * trip,
+                {},
+                store.isolation("deadlocks_last")};
   const Measured deadlocks = store.all().numbers("deadlocks");
-  const std::string& last = store.isolation("deadlocks_last");
-  const bool are_frequent =
-      !last.empty() && deadlocks > 0.05 * store.all().numbers("commits") && commit < length / 2;
-  return LockHold{length,
-                  commit,
-                  store.waits_for("put"),
-                  trip > 0 && commit > 0.8 * trip,
-                  are_frequent ? deadlocks : Measured(),
-                  last};
+  if (!hold.deadlocks_last.empty() && deadlocks > 0.05 * store.all().numbers("commits") &&
+      hold.is_mostly_before_commit())
+    hold.deadlocks = deadlocks;
+  return hold;
 }
 
 std::string Summary::isolation(const std::string& key) const {

@@ -118,6 +118,7 @@ struct Workload {
   };
   struct Intervals {
     Keyed<Measured> numbers;
+    Keyed<std::string> why_none;  ///< It has the reason for each metric that has no interval.
     FAULTLINE_FIELDS()
   };
   std::string name, target;
@@ -211,9 +212,23 @@ struct Service {
     FAULTLINE_FIELDS(measured, claimed)
   };
   struct Part {
-    std::string name;
-    Keyed<Measured> at_end;
-    FAULTLINE_FIELDS(name, at_end)
+    std::string name, description;
+    Keyed<Measured> at_end, peak;
+    FAULTLINE_FIELDS(name, description, at_end, peak)
+  };
+  struct Healing {
+    std::string fault;
+    Measured diverged_keys, converged_after;
+    FAULTLINE_FIELDS(fault, diverged_keys, converged_after)
+  };
+  struct Convergence {
+    std::vector<Healing> after;
+    Measured diverged_keys_at_end, not_measured;
+    FAULTLINE_FIELDS(after, diverged_keys_at_end, not_measured)
+  };
+  struct Election {
+    std::string node;
+    Measured at;
   };
   std::string name, consumes, claims_caveat, guaranteed, not_guaranteed, record_loss_risk;
   Measured copies, stranded_writes, unacknowledged_writes_applied, dirty_reads, peak_request_rate;
@@ -242,12 +257,21 @@ struct Service {
   Keyed<std::string> assumes;         ///< by setting, a clause of its preset: "assuming that ..."
   std::string preset_assumes;         ///< the first of them, with its setting
   bool needs_no_cpu = false;          ///< it took requests, but used neither CPU time nor a thread
+  std::string model;
+  Names nodes, leader_regions;
+  Measured hosts, members, initial_size, spare_nodes;
+  Convergence convergence;
+  Measured full_nodes;              ///< A scaled-down service would have this many at full size.
+  std::vector<Election> elections;  ///< It is empty if the result omits any events.
+  Names part_metrics;               ///< The metrics of its parts are in the order of the result.
+  bool keeps_data = false;
   FAULTLINE_FIELDS(consumes, claims_caveat, guaranteed, not_guaranteed, record_loss_risk, copies,
                    stranded_writes, unacknowledged_writes_applied, dirty_reads, writes_untracked,
                    embedded, upstream, notes, figures, waits_for, claims, risks, metrics, phases,
                    understated_percentiles, slow_fsync, apply_backlog, full_copy, findings,
                    guarantees, parts, peak_request_rate, keeps_siblings, preset, assumes,
-                   peak_nodes, writes_lost_by, guarantee_assumes, isolation)
+                   peak_nodes, writes_lost_by, guarantee_assumes, isolation, model, nodes,
+                   leader_regions, hosts, members, initial_size, spare_nodes, convergence)
 
   const ServicePhase& all() const { return phases["all"]; }
   std::string risk(const std::string& anomaly) const { return risks ? (*risks)(anomaly) : ""; }

@@ -272,7 +272,7 @@ async function main() {
   }
   const program = resolve(values.program ?? join(root, 'build/tools/faultline/faultline'));
   if (!existsSync(program)) throw new InputError(`no ${program}; build it or use --program`);
-  const jobs = Number(values.jobs ?? os.availableParallelism?.() ?? os.cpus().length);
+  const jobs = Number(values.jobs ?? os.availableParallelism());
   if (!Number.isInteger(jobs) || jobs < 1) throw new InputError('--jobs must be 1 or more');
   if (!/^\d+(,\d+)*$/.test(values.seeds ?? '1')) {
     throw new InputError('--seeds takes whole numbers with commas, such as 3,4');

@@ -85,7 +85,7 @@ async function simulate(program, run, withFolder) {
   const {readRun} = await import('../report/read.mjs');
   return inTemporaryFolder(async (out) => {
     const outcome = outcomeOf(await execute(program, [...command, '--out', out]));
-    const folder = {...readRun(out), facts: outcome.result.facts};
+    const folder = {...readRun(out), facts: outcome.result.facts, page: outcome.result.page};
     return {...outcome, folder, series: folder.series};
   });
 }

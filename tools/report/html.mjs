@@ -23,13 +23,11 @@ const barOf = ({from, to, read}) =>
 /**
  * `bodyRows` are {cells, head, fault}: `head` groups those below, `fault` is of a phase with one.
  * A cell is a text or {text, tone, bar, href}; it knows its heading, for screens on which rows
- * become cards. `kind` is the table's class; the headings in `texts` are aligned to the left;
- * `notes` stand under the headings.
+ * become cards. `kind` is the table's class; the headings in `texts` are aligned to the left.
  */
-export function table(headings, bodyRows, kind = '', texts = [], notes = []) {
-  const noteOf = (note) => (note ? `<br><span class="dim">${escape(note)}</span>` : '');
+export function table(headings, bodyRows, kind = '', texts = []) {
   const head = headings
-    .map((text, i) => `<th${attribute('class', texts.includes(text) && 'text')}>${escape(text)}${noteOf(notes[i])}</th>`)
+    .map((text) => `<th${attribute('class', texts.includes(text) && 'text')}>${escape(text)}</th>`)
     .join('');
   const textOf = (cell) =>
     kind === 'settings' // a long path breaks at its dots

@@ -98,14 +98,15 @@ export function readRun(directory, {restoredScope} = {}) {
   const filmed = join(directory, 'spacetime.json');
   const spacetime = existsSync(filmed) ? readJson(filmed) : null;
   const layout = join(directory, 'architecture.json');
-  const {findings, page, facts, facts_of_trials: factsOfTrials, lesson} = readFindings(directory);
+  const {findings, page, facts, lesson, ...ofTrials} = readFindings(directory);
   return {
     directory,
     result,
     findings,
     page,
     facts,
-    factsOfTrials,
+    factsOfTrials: ofTrials.facts_of_trials,
+    pageOfFirstTrial: ofTrials.page_of_first_trial,
     lesson,
     architecture: existsSync(layout) ? readArchitecture(layout) : null,
     series: readTimeSeries(join(directory, 'timeseries.csv'), restoredScope),

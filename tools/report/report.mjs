@@ -14,7 +14,7 @@
 // the same name is overwritten, and --ignore FILE for each file of the user with a result's name.
 // Exit status: 0 drawn, 2 bad input, 3 internal fault.
 import {existsSync} from 'node:fs';
-import {basename, join, relative, resolve, sep} from 'node:path';
+import {join, relative, resolve, sep} from 'node:path';
 import {setFlagsFromString} from 'node:v8';
 
 import {architectureSection, drawArchitecture} from './architecture/index.mjs';
@@ -55,7 +55,7 @@ import {printError, stageGroups, writeAll, writeInto} from './write.mjs';
 // The process ends before optimised code has paid for its compilation, or a small heap for its
 // many collections.
 setFlagsFromString('--no-opt');
-if (parseInt(process.versions.node) >= 22) setFlagsFromString('--no-maglev');
+setFlagsFromString('--no-maglev');
 setFlagsFromString('--semi-space-growth-factor=16');
 
 /** @typedef {import('./drawing.mjs').Report} Report */
@@ -100,8 +100,7 @@ function comparisonReport(out, folders) {
     (folder) => `${relative(out, folder).replaceAll(sep, '/') || '.'}/report.html`,
   );
   const diagrams = diagramsOf(runs);
-  const aliases = decided.names ? [] : folders.map((each) => basename(each));
-  const opening = {...decided, folders: aliases, diagrams};
+  const opening = {...decided, diagrams};
   const page = () => comparisonPage(runs, comparison, charts, runtimeSources(), links, opening);
   return withLesson({folder: out, name: 'report.html', charts, diagrams, page}, decided.lesson);
 }

@@ -105,14 +105,6 @@ export function lostWritesText(metrics) {
   return `${counted(rolledBack, 'write')} rolled back${more}`;
 }
 
-/** "12.1 to 13.4 ms": two figures as texts; one if they are alike. */
-export function range(least, most) {
-  if (least === most) return least;
-  const unit = most.slice(most.indexOf(space));
-  const alike = most.includes(space) && least.endsWith(unit);
-  return `${alike ? least.slice(0, -unit.length) : least} to ${most}`;
-}
-
 /**
  * Digits behind the point that are worth writing: one digit of half the interval, two if it begins
  * with 1 or 2; without an interval three or four of the value. The same as on the terminal.

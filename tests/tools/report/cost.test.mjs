@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 
 import {chartsOfRun} from '../../../tools/report/charts/index.mjs';
-import {money} from '../../../tools/report/charts/cost.mjs';
 import {costsSideBySide} from '../../../tools/report/pages/cost.mjs';
 import {runPage} from '../../../tools/report/pages/run.mjs';
+import {decided} from './decided.mjs';
 import {drawn, named, subtitleOf} from './drawn.mjs';
 import {madeUp} from './made_up.mjs';
 
@@ -17,11 +17,11 @@ function priced() {
   const free = {requests: 0, between_zones: 0, between_regions: 0, internet: 0};
   const cost = {...free, monthly: 2000, compute: 1500, storage: 500, stored_bytes: 4e9};
   for (const subject of [services.store, ...Object.values(workloads)]) {
-    subject.phases.all.cost = {...cost, per_million_requests: 0.25};
+    subject.phases.before = {...subject.phases.before, cost: {...cost, per_million_requests: 0.25}};
   }
   const hosts = {store: '3 x big'};
   run.result.cost = {currency: 'EUR', prices: 'own', date: '2027', storage_month: 12, hosts, notes: []};
-  return run;
+  return {...run, page: decided('result.json', run.result).page};
 }
 
 test('a bill has a chart and a table', async () => {
@@ -41,8 +41,4 @@ test('a run without a bill has neither', () => {
   const run = madeUp('plain');
   assert.equal(chartsOfRun(run).find(({name}) => name === 'cost')?.spec, null);
   assert.doesNotMatch(runPage(run, [], []), /section-cost/);
-});
-
-test('amounts are grouped, and half a cent is rounded up', () => {
-  assert.deepEqual([1e-7, 1.005, 1.0045, 999.995, 1234567.5].map(money), ['0.00', '1.01', '1.00', '1,000.00', '1,234,567.50']);
 });

@@ -17,10 +17,7 @@ test('a page says what became of the connections of workloads and services', () 
   store.phases.all.connections = {used: 1, requests_per_connection: 1200, retransmissions: 2};
   const page = runPage(run, [], []);
   assert.match(page, /<p>5 connections used, 40 requests on each\.<\/p>/);
-  assert.match(
-    page,
-    /<li>1 connection used, 1,200 requests on each<\/li><li>2 retransmissions</,
-  );
+  assert.match(page, /; 1 connection used, 1200 requests on each; 2 packets retransmitted;/);
 });
 
 /** The first table of a page: {headings, rows} of texts. */
@@ -135,11 +132,11 @@ test('a service says once for each fault how far its replicas were apart', () =>
     return /<li>([^<]*had diverged[^<]*)<\/li>/.exec(runPage(run, [], []))?.[1];
   };
   assert.equal(said(), undefined);
-  assert.equal(said([0, 0], [0, 0]), 'no key had diverged when a fault ended');
+  assert.equal(said([0, 0], [0, 0]), 'no key had diverged when &quot;cut&quot; ended, 2 times');
   assert.match(said([1, 0.5]), /^1 key had .*ended; all had converged after 500\u00a0ms$/);
   assert.match(
     said([7, 0.5], [0, 0], [9, 0.2]),
-    /^7 to 9 keys had .*ended, 2 times; all .* 200 to 500\u00a0ms$/,
+    /^up to 9 keys had .*ended, 3 times; all .* at most 500\u00a0ms$/,
   );
   assert.match(said([7, 0.5], [9, null]), /some never converged$/);
 });

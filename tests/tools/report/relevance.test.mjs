@@ -48,7 +48,9 @@ test('the bottleneck and lost writes are said once, by their findings', () => {
   run.result.services.store.phases.all.lost_writes = 70;
   run.findings = [{text: 'The bottleneck is store.'}, {text: 'It lost 70 acknowledged writes.'}];
   const all = pageOf(run) + title(named(chartsOfRun(run), 'utilisation'));
-  assert.deepEqual(all.match(/bottleneck|acknowledged/g), ['bottleneck', 'acknowledged']);
+  // The folded notes on the service repeat the count.
+  const open = all.replace(/<details><summary>store: [^]*?<\/details>/, '');
+  assert.deepEqual(open.match(/bottleneck|acknowledged/g), ['bottleneck', 'acknowledged']);
 });
 
 test('what is flat or holds everywhere is folded, and open otherwise', () => {
@@ -118,14 +120,14 @@ test('tables show lost writes, outages and kinds apart, and no column of zeros',
   run.result.services.store.phases.all.lost_writes = 70;
   const kind = (p99, availability) => ({availability, latency: {p50: 0.001, p99}});
   shoppers.phases.all.kinds = {get: kind(0.002, 1), put: kind(0.3, 0.5), publish: kind(0.004, 1)};
-  run.facts.workloads.shoppers.outage = {length: 5, kind: 'put', places: ['far'], phase: 'during cut'};
+  shoppers.outages = [{kind: 'put', region: 'far', count: 1, longest: 5, total: 5, longest_from: 4}];
   shoppers.recoveries = [{fault: 'cut', recovered_after: 2.5}];
   const page = pageOf(run);
   assert.match(page, /data-of="lost writes">70</);
   assert.doesNotMatch(page, /lost updates|unknown( outcomes)?<\/th>/);
   assert.match(page, /"read p99">2\.00 ms<.*"write p99">300 ms †<.*"publish p99">4\.00 ms</);
-  assert.deepEqual(page.match(/(?<=<li>)(longest outage|time to recover)[^<]*/g), [
-    'longest outage of write operations in far: 5.00 s during cut',
+  assert.deepEqual(page.match(/(?<=<li>)(outage|time to recover)[^<]*/g), [
+    'outage of writes in far: 5.00 s, starting at 4.0 s',
     'time to recover from cut: 2.50 s',
   ]);
 });
@@ -140,7 +142,7 @@ test('a workload shows its own losses, by kind', () => {
   const page = pageOf(run);
   assert.match(page, /data-of="writes rolled back">40</);
   assert.doesNotMatch(page, /data-of="(lost|discarded) writes"/);
-  assert.match(page, /40 writes rolled back, 30 discarded in a conflict/);
+  assert.match(page, /70 acknowledged writes lost.*40 rolled back.*30 discarded in .*conflict/);
 });
 
 test('expectations have the unit of their metric', () => {
@@ -238,12 +240,11 @@ test('CP against AP opens with its conclusion and both sides; the settings are f
   const opening = {
     findings: [{text: 'AP stays available.', chart: 'availability', of: 'shoppers'}],
     settings: [{setting: 'services.store.read_quorum', values: ['3', '1']}],
-    folders: ['quorum-cp', 'quorum-ap'],
     diagrams: [{name: 'architecture', svg: '<svg/>', scenarios: ['CP', 'AP']}],
   };
   const page = plain(comparisonPage(runs, null, charts, [], ['a', 'b'], opening));
   assert.deepEqual(linksOf(page), ['sides']);
-  assert.match(page, /<th>CP<br><span[^>]*>quorum-cp<.*<th>AP<br><span[^>]*>quorum-ap</);
+  assert.match(page, /<th>setting<.th><th>CP<.th><th>AP</);
   assert.match(page, /AP stays available[^]*<details><summary>Settings[^]*read_quorum.*>3<.*>1<[^]*<figure/);
   const figures = [...page.matchAll(/<figure id="([^"]*)"/g)].map(([, name]) => name);
   assert.deepEqual(figures.slice(0, 4), ['side-cp', 'side-ap', 'partition', 'architecture']);

@@ -88,8 +88,8 @@ test('the chart that a finding names comes first, then the table of the service'
   assert.equal(page.split('<figure id="metric-lag-store"').length, 2);
   assert.match(page, /href="#results-store">It lost.*\n.*href="#metric-lag-store">It lags/);
   assert.match(page, /<th>phase<\/th><th>rate<\/th><th>age<\/th><th>lag<\/th><th>lost<\/th><\/tr>/);
-  assert.match(page, /Measured delivery: <strong>lossy<\/strong>. Claimed: at-least-once/);
-  assert.match(page, /p1<.*replicas on store\/0.*store\/1<.*"peak lag">190</);
+  assert.match(page, /<li>delivery: measured lossy, claimed at-least-once</);
+  assert.match(page, /p1<.*"peak lag">190<.*store\/1<.*replicas on store\/0/);
 });
 
 test('a comparison draws and lists the declared metrics of all runs', () => {

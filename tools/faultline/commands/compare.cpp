@@ -10,7 +10,6 @@
 #include "sim/experiment/trials/comparison.hpp"
 
 #include "tools/faultline/screens/summary.hpp"
-#include "tools/faultline/screens/trial_summary.hpp"
 #include "tools/faultline/what_if/question.hpp"
 
 namespace faultline {
@@ -52,7 +51,7 @@ Json comparison_of(const std::vector<const Scenario*>& scenarios, const std::vec
   }
   Json result = compare_trials(contenders, metrics);
   for (const TrialSet& set : sets) result["scenarios"].push_back(set.summary);
-  result["unmet"] = unmet_in_trials(result["scenarios"]);
+  result["unmet"] = unmet_in(result["scenarios"].get<std::vector<Json>>());
   result["folders"] = folders;
   return result;
 }

@@ -8,6 +8,7 @@
 #include <fmt/ranges.h>
 
 #include "models/catalog.hpp"
+#include "sim/core/plain_text.hpp"
 #include "sim/core/sandbox.hpp"
 #include "sim/experiment/hunt/default_check.hpp"
 #include "sim/experiment/hunt/swarm.hpp"
@@ -34,8 +35,7 @@ namespace faultline {
 namespace {
 
 std::string faults_in_words(const Json& scenario) {
-  const std::size_t count = scenario.contains("faults") ? scenario["faults"].size() : 0;
-  return fmt::format("{} {}", count, count == 1 ? "fault" : "faults");
+  return with_count(member_at(scenario, {"faults"}).size(), "fault");
 }
 
 /// "at 2s for 1s: crash db/0"

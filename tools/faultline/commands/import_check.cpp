@@ -9,6 +9,7 @@
 
 #include "sim/core/plain_text.hpp"
 #include "sim/experiment/jobs/outputs.hpp"
+#include "sim/findings/notes/notes.hpp"
 #include "sim/run/result/write.hpp"
 #include "sim/run/wording.hpp"
 #include "sim/scenario/workload/arrivals.hpp"
@@ -67,7 +68,7 @@ std::string latency_table(const Json& rows) {
                 terminal::Tone::strong);
     }
     std::vector<std::string> cells{"  " + fitted_name(row["endpoint"].get<std::string>()),
-                                   terminal::count(row["requests"])};
+                                   findings::short_count(row["requests"].get<double>())};
     for (const char* percentile : {"p50", "p99"}) {
       const double traced = row["traced"][percentile];
       const double simulated = number_at(row, {"simulated", percentile});

@@ -6,6 +6,7 @@
 #include "models/catalog.hpp"
 #include "sim/experiment/jobs/folders.hpp"
 #include "sim/experiment/refuse.hpp"
+#include "sim/findings/notes/notes.hpp"
 #include "sim/findings/sweep.hpp"
 #include "sim/run/result/manifest.hpp"
 #include "sim/run/result/write.hpp"
@@ -134,7 +135,11 @@ void write_page(const std::string& folder, const findings::Page& page, const sum
     // The diagram and some tables show the first trial.
     const std::string first = folder + "/result.json";
     json["facts_of_trials"] = std::move(json["facts"]);
-    json["facts"] = facts_json(summary::read_summary(stored_json(first), first));
+    const summary::Summary trial = summary::read_summary(stored_json(first), first);
+    json["facts"] = facts_json(trial);
+    findings::Page notes;
+    findings::add_notes(notes, trial);
+    json["page_of_first_trial"] = summary::json_of(notes);
   }
   Manifest(folder).write("findings.json", json_content(json));
 }

@@ -205,12 +205,8 @@ int placement_command(const PlacementOptions& options) {
     check_outputs(options.out, {{"placement.json"}}, {});
     prepare_folder(options.out);
   }
-  terminal::Table table;
-  table.add_column("partitioner", terminal::Table::Align::left);
-  for (const char* title :
-       {"max/mean", "deviation", "memory", "steps", "moved by join", "moved by leave"}) {
-    table.add_column(title);
-  }
+  terminal::Table table({"partitioner", "max/mean", "deviation", "memory", "steps", "moved by join",
+                         "moved by leave"});
   Json all = Json::array();
   for (const PartitionerName& one : partitioners) {
     try {

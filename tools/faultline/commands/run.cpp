@@ -144,6 +144,7 @@ class RunCommand {
     }
     // What is printed does not depend on the files that are written, and is enough to reproduce it.
     page.details.clear();
+    page.notes.clear();
     page.setup.command.clear();
     Json result = results_[i];
     if (options_.json) result.update(page_json(page, run));

@@ -30,7 +30,6 @@
 #include "tools/faultline/screens/page_screen.hpp"
 #include "tools/faultline/screens/summary.hpp"
 #include "tools/faultline/screens/table_files.hpp"
-#include "tools/faultline/screens/trial_summary.hpp"
 #include "tools/faultline/terminal/console.hpp"
 #include "tools/faultline/terminal/terminal.hpp"
 #include "tools/faultline/what_if/line.hpp"
@@ -97,7 +96,7 @@ class StudyRunner {
 
   /// The trials of one condition are paired, as those of a comparison are.
   void repeat() {
-    Json summaries = Json::array();
+    std::vector<Json> summaries;
     for (std::size_t from = 0, to = 0; from < places_.size() && !interrupted(); from = to) {
       std::deque<ScratchFolder> scratch;
       std::vector<const Scenario*> all;
@@ -113,7 +112,7 @@ class StudyRunner {
         summaries.push_back(sets[i].summary);
       }
     }
-    unmet = unmet_in_trials(summaries);
+    unmet = unmet_in(summaries);
   }
 
   void add(std::size_t i, const Json& result) {

@@ -34,8 +34,7 @@ std::string run_screen(const Json& result, const summary::Summary& run, const fi
                        bool verbose) {
   const bool repeats = run.trials.known();
   std::string text = repeats ? partial_trials_line(result) : "";
-  if (verbose)
-    return text + (repeats ? trial_summary(result, run, page) : run_summary(result, run, page));
+  if (verbose) return text + run_summary(result, run, page);
   const Json& scaled = member_at(result, {"extrapolation"});
   text += page_text(page) + extrapolation_line(scaled) +
           (repeats ? warmup_found(result) + overload_line(scaled) + extrapolation_caveats(scaled) +
@@ -43,7 +42,7 @@ std::string run_screen(const Json& result, const summary::Summary& run, const fi
                    : "") +
           findings::open_guesses_text(run.guesses, false);
   if (const std::size_t all = result["expectations"].size(); all > 0) {
-    const Json unmet = repeats ? unmet_in_trials(Json::array({result})) : unmet_in({result});
+    const Json unmet = unmet_in({result});
     for (const Json& each : unmet) text += expectation_line(each["text"], false);
     text += fmt::format("Expectations met{}: {} of {}.\n", repeats ? " in every trial" : "",
                         all - unmet.size(), all);

@@ -21,7 +21,7 @@ using terminal::Table;
 using terminal::Tone;
 using wording::in_words;
 
-/// "20.311 s, eu-west-1", or from which other promise a verdict follows.
+/// Returns "20.311 s, eu-west-1", or the other guarantee from which a verdict follows.
 std::string first_broken(const Json& level) {
   if (level["because"].is_string()) return "follows from " + in_words(level["because"]);
   if (!level["at"].is_number()) return "";

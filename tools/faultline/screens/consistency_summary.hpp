@@ -8,9 +8,8 @@
 
 namespace faultline {
 
-/// The promises, the strongest first, and what broke the weakest of those that broke: who breaks a
-/// weak promise breaks the strong ones, too. (Convergence stands apart; it is shown if it alone
-/// broke.)
+/// Lists the consistency models, the strongest first, with a counterexample of the weakest violated
+/// one, which violates the stronger ones too. Convergence has one only if it alone is violated.
 void add_consistency(std::string& text, const Json& result, const summary::Summary& run);
 
 }  // namespace faultline

@@ -82,6 +82,17 @@ std::string details_text(const findings::Page& page, const std::string& id,
   return text;
 }
 
+std::string notes_text(const findings::Page& page, const std::string& id, const std::string& of) {
+  std::string text;
+  for (const findings::Note& note : page.notes) {
+    if (note.id != id || note.of != of) continue;
+    text += tinted(note.clauses.empty() ? terminal::paragraph(note.text)
+                                        : terminal::filled(note.clauses, "; "),
+                   note.tone == summary::Tone::bad ? terminal::Tone::bad : terminal::Tone::plain);
+  }
+  return text;
+}
+
 std::string page_text(const findings::Page& page) {
   const bool has_both = !page.title.empty() && !page.setup.phrases.empty();
   const std::string setup =

@@ -10,7 +10,7 @@
 
 namespace faultline {
 
-/// All metrics, checks and notes, for --verbose.
+/// All metrics, checks and notes of a result.json or a trials.json, for --verbose.
 std::string run_summary(const Json& result);
 std::string run_summary(const Json& result, const summary::Summary& run,
                         const findings::Page& page);

@@ -1,24 +1,15 @@
-// What the terminal says of many trials: every figure with half its interval, "12.3 ms ± 0.4".
+// What the terminal says of the limits and the precision of many trials.
 #pragma once
 
 #include <cstdint>
 #include <string>
 
-#include "sim/experiment/trials/trials.hpp"
-#include "sim/findings/page.hpp"
-#include "sim/scenario/schema/builtin_metrics.hpp"
+#include "sim/scenario/json/json.hpp"
 
 namespace faultline {
 
-/// All metrics and checks of trials.json, for --verbose.
-std::string trial_summary(const Json& trials, const summary::Summary& run,
-                          const findings::Page& page);
-
 /// The limits that trials ran into, and the precision that they reached. `prefix` begins each line.
 std::string trial_caveats(const Json& trials, const std::string& prefix);
-
-/// What the trials of several scenarios have not always met (summary.hpp, unmet_in).
-Json unmet_in_trials(const Json& summaries);
 
 /// Says that the trials were interrupted; empty if they were not.
 std::string partial_trials_line(const Json& trials);

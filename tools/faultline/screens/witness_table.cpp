@@ -3,18 +3,12 @@
 #include <fmt/format.h>
 
 #include "sim/check/consistency/wording.hpp"
+#include "sim/core/plain_text.hpp"
 
 #include "tools/faultline/terminal/layout.hpp"
 
 namespace faultline {
 namespace {
-
-void replace_every(std::string& text, const std::string& from, const std::string& to) {
-  for (std::size_t at = text.find(from); at != std::string::npos;
-       at = text.find(from, at + to.size())) {
-    text.replace(at, from.size(), to);
-  }
-}
 
 std::string instant_cell(const History& history, Time instant) {
   if (instant == never) return "-";
@@ -27,7 +21,7 @@ std::string outcome_cell(const Operation& operation) {
   return operation.outcome == Outcome::ok ? "succeeded" : "failed";
 }
 
-/// Of the invocation and the completion.
+/// Returns the line numbers of the invocation and the completion.
 std::string lines_cell(const Operation& operation, const std::vector<std::size_t>& lines) {
   const auto line_of = [&](Time event) {
     return lines.at(static_cast<std::size_t>(event.time_since_epoch().count()) - 1);
@@ -41,16 +35,10 @@ std::string lines_cell(const Operation& operation, const std::vector<std::size_t
 std::string witness_table(const History& history, const Witness& witness,
                           const std::vector<std::size_t>& lines) {
   constexpr std::size_t max_rows = 40;
-  constexpr auto left = terminal::Table::Align::left;
-  terminal::Table table;
-  table.add_column("", left);
-  table.add_column(history.counts_events ? "process" : "session");
-  table.add_column("key");
-  table.add_column("operation", left);
-  table.add_column("start");
-  table.add_column("end");
-  table.add_column("outcome", left);
-  if (!lines.empty()) table.add_column("lines", left);
+  const char* const client = history.counts_events ? "process" : "session";
+  auto table = terminal::Table::of_words(
+      {"", client, "key", "operation", "start", "end", "outcome"}, {client, "key", "start", "end"});
+  if (!lines.empty()) table.add_column("lines", terminal::Table::Align::left);
   const std::size_t count = witness.operations.size();
   const std::size_t omitted = count - std::min(count, max_rows);
   std::string explanation = witness.explanation;
@@ -58,8 +46,8 @@ std::string witness_table(const History& history, const Witness& witness,
     const OperationId id = witness.operations[row];
     const Operation& operation = history.operations[id];
     const std::string label = fmt::format("#{}", row + 1);
-    replace_every(explanation, in_words(history, operation), label);
-    replace_every(explanation, in_words_with_key(history, operation), label);
+    replace_all(explanation, in_words(history, operation), label);
+    replace_all(explanation, in_words_with_key(history, operation), label);
     std::vector<std::string> cells{label,
                                    std::to_string(operation.session),
                                    key_in_words(history, operation.key),
@@ -78,10 +66,7 @@ std::string witness_table(const History& history, const Witness& witness,
 
 std::string witness_table(const TransactionHistory& history, const AnomalyWitness& witness) {
   if (witness.cycle.empty()) return layout::wrap("  ", witness.explanation, 4);
-  terminal::Table table;
-  for (const char* title : {"first", "then", "dependency", "reason"}) {
-    table.add_column(title, terminal::Table::Align::left);
-  }
+  auto table = terminal::Table::of_words({"first", "then", "dependency", "reason"});
   for (const DependencyEdge& edge : witness.cycle) {
     table.add({name_of(history, edge.from), name_of(history, edge.to),
                std::string(name_of(edge.kind)), edge.reason});

@@ -1,7 +1,6 @@
 #include "tools/faultline/terminal/terminal.hpp"
 
 #include <algorithm>
-#include <cmath>
 #include <cstdlib>
 
 #include <fmt/format.h>
@@ -79,6 +78,14 @@ Table::Table(const std::vector<std::string>& headings) {
     add_column(title, rows_[0].empty() ? Align::left : Align::right);
 }
 
+Table Table::of_words(const std::vector<std::string>& headings,
+                      const std::vector<std::string>& numbers) {
+  Table table;
+  for (const std::string& title : headings)
+    table.add_column(title, std::ranges::contains(numbers, title) ? Align::right : Align::left);
+  return table;
+}
+
 void Table::add_column(std::string title, Align align) {
   rows_[0].push_back({std::move(title), Tone::strong, align});
 }
@@ -139,25 +146,6 @@ std::string Table::block(const std::vector<std::size_t>& widths, std::size_t fro
     text += line + "\n";
   }
   return text;
-}
-
-void Table::drop_columns_of(const std::vector<std::string>& blanks, std::size_t from) {
-  for (std::size_t column = rows_.front().size(); column-- > from;) {
-    const auto is_blank = [&](const std::vector<Cell>& row) {
-      return column >= row.size() || std::ranges::count(blanks, row[column].text) > 0;
-    };
-    if (std::all_of(rows_.begin() + 1, rows_.end(), is_blank)) drop_column(column);
-  }
-}
-
-void Table::drop_column(std::size_t column) {
-  for (auto& row : rows_) {
-    if (column < row.size()) row.erase(row.begin() + static_cast<std::ptrdiff_t>(column));
-  }
-}
-
-std::string count(double number) {
-  return std::abs(number) < 10 ? fmt::format("{:.2g}", number) : fmt::format("{:.0f}", number);
 }
 
 }  // namespace faultline::terminal

@@ -29,13 +29,13 @@ class Table {
   Table() = default;
   /// The first column to the left, the others to the right.
   explicit Table(const std::vector<std::string>& headings);
+  /// Aligns all columns to the left, except those whose headings are among `numbers`.
+  static Table of_words(const std::vector<std::string>& headings,
+                        const std::vector<std::string>& numbers = {});
   void add_column(std::string title, Align align = Align::right);
   void add(std::vector<std::string> cells, Tone tone = Tone::plain);
   /// One cell of the last row in its own tone.
   void tint(std::size_t column, Tone tone);
-  /// Removes the columns from `from` on in which every cell below the heading is one of `blanks`.
-  void drop_columns_of(const std::vector<std::string>& blanks, std::size_t from);
-  void drop_column(std::size_t column);
   std::string text(std::size_t indent = 0) const;
 
  private:
@@ -50,8 +50,5 @@ class Table {
 
   std::vector<std::vector<Cell>> rows_{1};  ///< the first has the headings
 };
-
-// Figures as a person reads them.
-std::string count(double number);
 
 }  // namespace faultline::terminal

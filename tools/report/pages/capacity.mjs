@@ -27,7 +27,7 @@ export function bottlenecksDiagram({architecture, bottlenecks = [], capacity, li
   for (const [i, {of, noun, utilisation, ...spread}] of bottlenecks.entries()) {
     if (loads.has(of)) continue;
     const tag = i === 0 && !unranked ? 'saturates first' : '';
-    // Of an uneven load, the search does not record which hosts are the busy ones.
+    // The search does not record which hosts are the busy ones under an uneven load.
     const on = () => (spread.on === spread.out_of ? utilisation : (spread.elsewhere ?? 0));
     loads.set(of, {resource: noun, utilisation, queue: 0, lags: false, tag, on});
   }

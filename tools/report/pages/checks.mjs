@@ -13,7 +13,7 @@ export const outcomeCell = ({result, facts}, check) => ({
 });
 
 /**
- * A store's PACELC class as measured and as claimed. Of trials, each class that was found.
+ * Returns a store's PACELC class as measured and as claimed. Trials list each class that was found.
  * @type {(run: Json, name: string) => string[]}
  */
 export function classesOf({result, trials, facts}, name) {
@@ -82,7 +82,7 @@ export function checksTable(run) {
   );
 }
 
-/** Of a longer witness the last operations are shown, where it went wrong. */
+/** A longer witness shows only its last operations, where the violation is. */
 const maxOperations = 40;
 
 /**

@@ -101,14 +101,14 @@ function faultsOf(runs) {
 }
 
 /** The settings in which the scenarios differ. */
-function settingsTable(settings, names, folders) {
+function settingsTable(settings, names) {
   if (settings.length === 0) return '';
   const rows = settings.map(({setting, values}) => ({
     cells: [setting, ...values.map((value) => String(value ?? '–'))],
   }));
   return folded(
     `Settings that differ: ${settings.length}`,
-    table(['setting', ...names], rows, 'settings', [], ['', ...folders]),
+    table(['setting', ...names], rows, 'settings'),
   );
 }
 
@@ -133,10 +133,10 @@ const diagramsOf = (diagrams) =>
 
 /**
  * `comparison` is of the trials of which `runs` are the first, or null. `opening` has the findings,
- * page and settings of findings.json, the names of the runs' folders, and diagrams: {name, svg, scenarios}.
+ * page and settings of findings.json, and diagrams: {name, svg, scenarios}.
  */
 export function comparisonPage(runs, comparison, charts, runtime, links, opening = {}) {
-  const {findings = [], settings = [], folders = [], diagrams = []} = opening;
+  const {findings = [], settings = [], diagrams = []} = opening;
   // The page's table has the names that were typed.
   const shown = tablesOf(opening.page, 'settings')[0]?.rows?.map(({title, cells = []}) => ({
     setting: title,
@@ -164,7 +164,7 @@ ${sideBySide(runs, sides.slice(0, 2)) || named.html}
 ${tablesHtml(opening.page, 'outcome', 'answer')}${tablesHtml(opening.page, 'differences', 'answer')}
 ${pathsHtml(opening.page)}${setupHtml(opening.page)}${large}
 ${sideBySide(runs, sides.slice(2), 'more-sides')}
-${settingsTable(shown ?? settings, names, folders)}
+${settingsTable(shown ?? settings, names)}
 ${inDetail('All scenarios in one chart', figures(named.others.filter(({kind}) => kind === 'partition')))}${sides.length > 0 ? named.html : ''}
 ${inDetail('Architecture', diagramsOf(diagrams))}
 ${faultsOf(runs)}

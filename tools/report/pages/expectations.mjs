@@ -23,7 +23,7 @@ const unitsByName = [
  * @param {Json[]} services those that may declare it
  * @returns {string}
  */
-export function withUnit(value, metric, services) {
+function withUnit(value, metric, services) {
   const unit =
     services.find(({metrics}) => metrics?.[metric])?.metrics[metric].unit ??
     unitsByName.find(([names]) => names.test(metric))?.[1];

@@ -3,20 +3,14 @@ import {cutShortInTrials, cutShortNote, estimateNotes, extrapolationNote, largeR
 import {page} from '../document.mjs';
 import {escape, faults, folded, notDrawn} from '../html.mjs';
 import {limitsOf, loadPhase} from '../resources.mjs';
-import {count, counted, inPhase, lostWritesText, range, shareOfTrials, span} from '../words.mjs';
+import {inPhase, shareOfTrials, span} from '../words.mjs';
 import {checksTable, pacelc, sampleNote, witnesses} from './checks.mjs';
-import {connectionFacts, outagesList, workloadTables} from './clients.mjs';
+import {outagesList, workloadTables} from './clients.mjs';
 import {costTable} from './cost.mjs';
-import {
-  expectationText,
-  expectationsList,
-  unmetList,
-  withUnit,
-  withVerdictName,
-} from './expectations.mjs';
+import {expectationText, expectationsList, unmetList, withVerdictName} from './expectations.mjs';
 import {pathsHtml} from './paths.mjs';
 import {findingsList, namedCharts, topicSections} from './sections.mjs';
-import {partsTables, serviceTables} from './services.mjs';
+import {serviceDetails, serviceTables} from './services.mjs';
 import {setupHtml, tablesHtml} from './tables.mjs';
 import {expectationsTable, promisesTable, seedsOf} from './trials.mjs';
 
@@ -26,70 +20,6 @@ function loadTable(run) {
   const phase = loadPhase(run);
   const isLimited = limitsOf(run.result, phase).length > 0;
   return folded(`Load by service${inPhase(phase)}`, tablesHtml(run.page, 'load'), isLimited);
-}
-
-/** What the service's model counts: whatever has happened at all. */
-function factsOfModel(service, all) {
-  return service.figures
-    .filter((name) => all[name] > 0)
-    .map((name) => `${name.replaceAll('_', ' ')}: ${withUnit(all[name], name, [service])}`);
-}
-
-function factsOfReplicas(all) {
-  return [
-    all.leader_changes === null
-      ? null
-      : `${counted(all.leader_changes, 'election')}, ${span(all.time_without_leader)} without a leader`,
-    all.conflicts > 0 ? counted(all.conflicts, 'conflict') : null,
-    all.lost_writes > 0 ? lostWritesText(all) : null,
-  ];
-}
-
-/** How far replicas were apart when faults ended, in a sentence for each fault. */
-function factsOfConvergence({after, diverged_keys_at_end: atEnd}) {
-  const never = atEnd === 0 ? 'some still differ on a node that is down' : 'some never converged';
-  const apart = after.filter((each) => each.diverged_keys > 0);
-  if (after.length > 0 && apart.length === 0) return ['no key had diverged when a fault ended'];
-  return [...new Set(apart.map(({fault}) => fault))].map((fault) => {
-    const own = apart.filter((each) => each.fault === fault);
-    const fromTo = (name, text) => {
-      const figures = own.map((each) => each[name]);
-      return range(text(Math.min(...figures)), text(Math.max(...figures)));
-    };
-    const keys = fromTo('diverged_keys', count);
-    const times = own.length > 1 ? `, ${own.length} times` : '';
-    const end = own.some((each) => each.converged_after === null)
-      ? never
-      : `all had converged after ${fromTo('converged_after', span)}`;
-    return `${keys} ${keys === '1' ? 'key' : 'keys'} had diverged when "${fault}" ended${times}; ${end}`;
-  });
-}
-
-/** "3 nodes", or "8 shards of 3 nodes". Where members change, these are the first ones. */
-function deployed({nodes, copies = 1, members = nodes.length / copies}) {
-  const each = counted(members, 'node');
-  return copies === 1 ? each : `${count(copies)} shards of ${each}`;
-}
-
-function services(result) {
-  const all = Object.entries(result.services).map(([name, service]) => {
-    const {all} = service.phases;
-    const facts = [
-      ...service.notes,
-      all.messages_per_operation === null
-        ? null
-        : `${all.messages_per_operation.toFixed(1)} messages and ${count(all.bytes_per_operation)} bytes per operation`,
-      ...(service.claims === null ? [] : factsOfReplicas(all)),
-      ...connectionFacts(all),
-      ...factsOfModel(service, all),
-      ...factsOfConvergence(service.convergence),
-    ].filter((fact) => fact !== null);
-    return folded(
-      `${name}: ${service.model}, ${deployed(service)}`,
-      `<ul>${facts.map((fact) => `<li>${escape(fact)}</li>`).join('')}</ul>`,
-    );
-  });
-  return all.join('\n');
 }
 
 /** How the warm-up was found, if nobody gave it. */
@@ -130,8 +60,8 @@ function textsOf(run) {
     availability: {above: first(outagesList(run))},
     latency: {below: tablesHtml(run.page, 'kinds')},
     load: {below: loadTable(run)},
-    cost: {below: costTable(run)},
-    metrics: {below: first(partsTables(result) + services(result))},
+    cost: {below: costTable(run.page)},
+    metrics: {below: first(serviceDetails(run))},
     consistency: {
       below:
         pacelc(run) +

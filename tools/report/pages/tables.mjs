@@ -1,15 +1,17 @@
-// Renders the set-up and the tables of a page that the program has built.
+// Renders the set-up, the tables and the notes of a page that the program has built.
 import {escape, table} from '../html.mjs';
 import {unbroken} from '../words.mjs';
 
 /**
- * @typedef {{text?: string, tone: string}} Cell
- * @typedef {{title?: string, cells?: Cell[], in_fault: boolean, link?: string,
+ * @typedef {{text?: string, value?: number | null, tone: string}} Cell
+ * @typedef {{title?: string, cells?: Cell[], metric?: string, in_fault: boolean, link?: string,
  *   request?: import('./paths.mjs').Step[]}} Row
  * @typedef {{id: string, of?: string, title?: string, columns?: string[], rows?: Row[],
  *   notes?: string[], text_columns?: string[], commands?: string[]}} Table
+ * @typedef {{id: string, of?: string, text?: string, clauses?: string[]}} Note
  * @typedef {{title?: string, setup?: {phrases?: string[], command?: string}, findings?: string[],
- *   tables?: Table[], details?: Table[], events?: string[], remarks?: string[]}} Page
+ *   tables?: Table[], details?: Table[], events?: string[], remarks?: string[], notes?: Note[],
+ *   bill?: Table}} Page
  */
 
 /** @type {(cell: Cell, isText: boolean) => {text: string, tone: string}} */
@@ -49,6 +51,16 @@ export const tablesOf = (page, id) =>
 /** @type {(page: Page | undefined, id: string, kind?: string) => string} */
 export const tablesHtml = (page, id, kind) =>
   tablesOf(page, id).map((each) => tableHtml(each, kind)).join('\n');
+
+/** @type {(page: Page | undefined, id: string, of?: string) => string[]} */
+export const notesOf = (page, id, of) =>
+  (page?.notes ?? [])
+    .filter((note) => note.id === id && note.of === of)
+    .map(({text, clauses = []}) => unbroken(text ?? clauses.join('; ')));
+
+/** @param {string[]} texts @returns {string} It is empty without texts. */
+export const listHtml = (texts) =>
+  texts.length > 0 ? `<ul>${texts.map((text) => `<li>${escape(text)}</li>`).join('\n')}</ul>` : '';
 
 /** @type {(page?: Page) => string} */
 export function setupHtml({setup: {phrases, command} = {}} = {}) {

@@ -1,4 +1,4 @@
-// `faultline export`: writes a history for other judges.
+// `faultline export`: writes a history for other checkers.
 #pragma once
 
 #include <string>
@@ -15,7 +15,7 @@ struct ExportOptions {
 };
 
 void add_export_options(CLI::App& command, ExportOptions& options);
-/// Writes a history for other judges. The exit status. Throws BadInput.
+/// Writes a history for other checkers, and returns the exit status. Throws BadInput.
 int export_command(const ExportOptions& options);
 
 }  // namespace faultline

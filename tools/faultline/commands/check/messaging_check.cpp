@@ -7,6 +7,7 @@
 #include "sim/check/history/events.hpp"
 #include "sim/check/history/jsonl.hpp"
 #include "sim/core/lists.hpp"
+#include "sim/core/plain_text.hpp"
 #include "sim/experiment/refuse.hpp"
 
 #include "tools/faultline/terminal/layout.hpp"
@@ -41,11 +42,8 @@ Json anomaly_case_json(std::string_view anomaly, const histories::AnomalyCase& f
 }
 
 std::string anomaly_case_text(const histories::AnomalyCase& found) {
-  terminal::Table table;
-  table.add_column("line");
-  table.add_column("process");
-  table.add_column("operation", terminal::Table::Align::left);
-  table.add_column("outcome", terminal::Table::Align::left);
+  auto table =
+      terminal::Table::of_words({"line", "process", "operation", "outcome"}, {"line", "process"});
   for (const histories::WitnessRow& row : found.rows) {
     const char* failure = row.call.outcome == EventType::fail ? "failed" : "timed out";
     table.add({std::to_string(row.call.line()), std::to_string(row.call.process), row.what,
@@ -109,20 +107,16 @@ Json messaging_json(const histories::Judgement& judgement, const JudgeOptions& o
 }
 
 std::string messaging_counts(const histories::Judgement& judgement) {
-  return fmt::format(
-      "  {} operation{} judged, {} violation{}\n"
-      "  messages: {} attempted, {} acknowledged, {} delivered\n",
-      judgement.operations, judgement.operations == 1 ? "" : "s", judgement.violations,
-      judgement.violations == 1 ? "" : "s", judgement.attempted, judgement.acknowledged,
-      judgement.delivered);
+  return fmt::format("  {} judged, {}\n  messages: {} attempted, {} acknowledged, {} delivered\n",
+                     with_count(judgement.operations, "operation"),
+                     with_count(judgement.violations, "violation"), judgement.attempted,
+                     judgement.acknowledged, judgement.delivered);
 }
 
 std::string messaging_anomalies(const histories::Judgement& judgement) {
   std::string text = judgement.reason.empty() ? "" : layout::wrap("  ", judgement.reason, 2);
   if (judgement.anomalies.empty()) return text;
-  terminal::Table table({"anomaly", "count"});
-  table.add_column("verdict", terminal::Table::Align::left);
-  table.add_column("meaning", terminal::Table::Align::left);
+  auto table = terminal::Table::of_words({"anomaly", "count", "verdict", "meaning"}, {"count"});
   std::string witnesses;
   for (const histories::AnomalyCount& anomaly : judgement.anomalies) {
     const std::string name(anomaly.name);

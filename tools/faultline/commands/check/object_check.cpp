@@ -47,7 +47,7 @@ void require_known_operations(const History& history, const ObjectKind& kind,
   }
 }
 
-/// Refuses, before anything is written, what the options and the history cannot be judged by.
+/// Refuses options that cannot be checked on this history, before anything is written.
 void require_sense(const History& history, const JudgeOptions& options) {
   const ObjectKind& kind = object_kind(options);
   if (options.level != all_levels) level(options);
@@ -161,7 +161,7 @@ int check_one_level(const History& history, const CheckRequest& options) {
               [&] { print(history, options, result); });
 }
 
-// ---- all promises to readers and writers of registers -----------------------------------------
+// ---- all guarantees to readers and writers of registers ---------------------------------------
 
 int check_all_levels(const History& history, const CheckRequest& options) {
   const Hierarchy hierarchy = judge_hierarchy(history, settings_for(history, options));
@@ -180,7 +180,7 @@ int check_all_levels(const History& history, const CheckRequest& options) {
                      {"verdict", std::string(name_of(worst))},
                      {"levels", levels}};
   return show(json, worst, options, [&] {
-    terminal::Table table = verdict_table("consistency model");
+    auto table = terminal::Table::of_words({"consistency model", "verdict", "reason"});
     for (const auto& each : hierarchy.levels) {
       const CheckResult& result = each.result;
       table.add(

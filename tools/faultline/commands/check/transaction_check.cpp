@@ -92,7 +92,7 @@ void print_isolation(const TransactionHistory& history, const CheckRequest& opti
              result.dependencies);
   print_notes(options);
   fmt::print("\n");
-  terminal::Table table = verdict_table("isolation level");
+  auto table = terminal::Table::of_words({"isolation level", "verdict", "reason"});
   for (const IsolationVerdict& each : result.levels) {
     std::string why = each.reason;
     for (const Anomaly anomaly : each.broken_by) {

@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "sim/core/plain_text.hpp"
 #include "sim/experiment/jobs/jobs.hpp"
 #include "sim/experiment/jobs/outputs.hpp"
 #include "sim/experiment/refuse.hpp"
@@ -15,6 +16,7 @@
 
 #include "tools/faultline/commands/check/history_file.hpp"
 #include "tools/faultline/commands/drawing.hpp"
+#include "tools/faultline/commands/run_options.hpp"
 #include "tools/faultline/terminal/console.hpp"
 #include "tools/faultline/terminal/layout.hpp"
 
@@ -22,15 +24,8 @@ namespace faultline::checking {
 namespace {
 
 int status_of(Verdict verdict) {
-  switch (verdict) {
-    case Verdict::valid:
-      return exit_ok;
-    case Verdict::invalid:
-      return exit_unmet;
-    case Verdict::unknown:
-      break;
-  }
-  return exit_undecided;
+  if (verdict == Verdict::unknown) return exit_undecided;
+  return verdict == Verdict::valid ? exit_ok : exit_unmet;
 }
 
 }  // namespace
@@ -59,15 +54,8 @@ std::vector<std::uint16_t> chosen_workloads(const History& history, const JudgeO
 std::string verdict_word(Verdict verdict) { return std::string(name_of(verdict)); }
 
 terminal::Tone tone_of(Verdict verdict) {
-  switch (verdict) {
-    case Verdict::valid:
-      return terminal::Tone::good;
-    case Verdict::invalid:
-      return terminal::Tone::bad;
-    case Verdict::unknown:
-      break;
-  }
-  return terminal::Tone::strong;
+  if (verdict == Verdict::unknown) return terminal::Tone::strong;
+  return verdict == Verdict::valid ? terminal::Tone::good : terminal::Tone::bad;
 }
 
 void print_verdict_line(const std::string& level, Verdict verdict) {
@@ -90,19 +78,11 @@ void print_notes(const CheckRequest& request) {
     fmt::print("  chose --model {} from the history's operations\n", request.model);
   }
   if (notes.independent_keys > 0) {
-    fmt::print("  values are [key value] tuples of {} independent key{}\n", notes.independent_keys,
-               notes.independent_keys == 1 ? "" : "s");
+    fmt::print("  values are [key value] tuples of {}\n",
+               with_count(notes.independent_keys, "independent key"));
   }
   const std::string ignored = ignored_in_words(notes);
   if (!ignored.empty()) fmt::print("{}", layout::wrap("  ignored: ", ignored, 4));
-}
-
-terminal::Table verdict_table(const char* first_title) {
-  terminal::Table table;
-  for (const char* title : {first_title, "verdict", "reason"}) {
-    table.add_column(title, terminal::Table::Align::left);
-  }
-  return table;
 }
 
 int show(Json json, Verdict verdict, const CheckRequest& options,
@@ -119,11 +99,7 @@ int show(Json json, Verdict verdict, const CheckRequest& options,
   }
   if (!ignored_in_words(options.notes).empty()) json["ignored"] = ignored_json(options.notes);
   if (!options.out.empty()) prepare_folder(options.out);
-  if (options.json) {
-    std::cout << json.dump(1, ' ', false, Json::error_handler_t::replace) << "\n";
-  } else {
-    print();
-  }
+  options.json ? print_json(json) : print();
   std::cout.flush();
   if (options.out.empty()) return status_of(verdict);
   Manifest(options.out).write("verdict.json", json_content(json));

@@ -19,7 +19,7 @@ namespace faultline::checking {
 /// The options of one check, and what reading its history has shown.
 struct CheckRequest : JudgeOptions {
   ReadingNotes notes{};
-  std::string_view text{};  ///< of the history
+  std::string_view text{};  ///< This is the content of the history's file.
   bool model_was_chosen = false;
 };
 
@@ -36,7 +36,6 @@ void print_verdict_line(const std::string& level, Verdict verdict);
 /// The sentence that ends a list of levels.
 void print_strongest(const std::vector<std::string>& levels);
 void print_notes(const CheckRequest& request);
-terminal::Table verdict_table(const char* first_title);
 
 /// Prints a verdict, and writes and draws it if there is a folder for it. The exit status that it
 /// deserves.

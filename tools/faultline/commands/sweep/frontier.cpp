@@ -17,7 +17,6 @@
 
 #include "tools/faultline/commands/run_options.hpp"
 #include "tools/faultline/commands/sweep/summary.hpp"
-#include "tools/faultline/screens/cost_summary.hpp"
 #include "tools/faultline/screens/extrapolation_summary.hpp"
 #include "tools/faultline/screens/page_screen.hpp"
 #include "tools/faultline/screens/trial_summary.hpp"
@@ -149,7 +148,7 @@ class FrontierPrinter {
                                           best, plan_.words(best)));
       if (const auto* cost = question_.measured_cost(); cost && cost->metric == "cost.monthly") {
         const double amount = search_.tried().at(best).figures[cost->text]["value"];
-        text += fmt::format("{}: {} {}\n", cost->text, money(amount),
+        text += fmt::format("{}: {} {}\n", cost->text, wording::money(amount),
                             plan_.scenario(best).pricing->list.currency);
       }
       for (const Json& each : result["trade_offs"])
