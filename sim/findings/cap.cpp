@@ -233,7 +233,7 @@ struct CapNotRecovered {
   }
 };
 
-/// Of a design whose store has its class from other runs.
+/// Describes a design whose store has its class from other runs.
 struct CapUsers {
   std::optional<StoreAnomaly> anomaly;
   std::optional<Refused> refused;

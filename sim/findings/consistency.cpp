@@ -33,7 +33,7 @@ std::string anomaly_text(const std::string& anomaly) {
 
 /// The strongest check of each store, and the other checks that are violated.
 struct Verdicts {
-  std::string model{};  ///< of the strongest check
+  std::string model{};  ///< The strongest check tested this consistency model.
   Names holding{}, violating{}, other_violations{};
   Measured checked = 0, trials{}, dirty_reads{};
   bool sampled = false, lost_writes = false, guaranteed = true;

@@ -74,7 +74,7 @@ class EpisodeWording {
     const bool is_known = (symptom_.outage > 0 && delay.at_target && !trigger_.kind.empty()) ||
                           trigger_.first_target().starts_with(delay.of + "/") ||
                           std::ranges::count(events_, delay.of, &Event::service) > 0;
-    // Nodes that are only slow are not out, so the wait for them is news.
+    // Nodes that are only slow are not out, so the wait for them is worth telling.
     const bool awaits_slow_nodes = kind == DelayKind::coordination && events_.empty() &&
                                    (trigger_.kind == "link" || trigger_.kind == "slow");
     if (is_known && !awaits_slow_nodes &&
@@ -370,7 +370,7 @@ class EpisodeWording {
     if (!reasons_.empty() || episode_.stale) return "";
     if (const Event* event = reaction()) return "; " + event_text(*event);
     if (events_.empty() || episode_.limit) return "";
-    // Of many stretches, an election explains only one; what has a setting may explain all.
+    // An election explains only one of many periods, but an event with a setting may explain all.
     const Event& last = events_.back();
     // A rebalance only follows from the loss of a consumer just before it.
     if (lag_ && last.setting == "assignor" && events_.size() > 1) {
@@ -416,7 +416,7 @@ class EpisodeWording {
     // With a limit, the first change that has a setting is what brought it about.
     const auto event = std::ranges::find_if(events_, has_setting);
     const Event& told = event != events_.end() ? *event : events_.back();
-    // Of an event that recurs, only the last time is known.
+    // Only the last time of a recurring event is known.
     return "Meanwhile, " +
            (told.times > 1 && has_setting(told) ? with_setting(told) : event_text(told)) + ".";
   }

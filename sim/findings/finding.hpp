@@ -32,7 +32,7 @@ using summary::Basis, summary::Delay, summary::Episode, summary::Guesses, summar
     summary::Measured, summary::Names, summary::Requests, summary::Service, summary::Summary,
     summary::SymptomKind, summary::Tone, summary::Workload;
 
-/// Of a screen. All others are details.
+/// A screen shows at most this many findings. All others are details.
 inline constexpr std::size_t max_findings = 3;
 
 /// Its sentences have four priorities: `harm`, `cause`, `caveats` and `aside`.
@@ -41,13 +41,14 @@ struct Finding {
   Tone tone = Tone::plain;
   std::string chart{};   ///< the topic of the chart that shows it: "availability", "load", ...
   std::string of{};      ///< a workload or a service, if it is about one
-  std::string metric{};  ///< of that service, if the topic is "metrics"
-  std::optional<std::pair<double, double>> time{};  ///< of an episode: from and to, in seconds
+  std::string metric{};  ///< It names a metric of that service, if the topic is "metrics".
+  std::optional<std::pair<double, double>> time{};  ///< An episode's start and end, in seconds.
   Sentences cause{};
   std::string setting{};  ///< the likeliest to decide it, as a JSON pointer into the scenario
   Sentences caveats{};
-  Sentences aside{};       ///< only --verbose prints them
-  bool is_detail = false;  ///< only --verbose prints it
+  Sentences aside{};          ///< only --verbose prints them
+  bool is_detail = false;     ///< only --verbose prints it
+  bool is_operation = false;  ///< It tells how an operator's order went.
   std::string_view id{};
   decltype(summary::json_of(true)) fields{};  ///< only to be written
 

@@ -1,4 +1,4 @@
-// What the isolation level of a SQL store has allowed and what it promises, and what a fencing
+// What the isolation level of a SQL store has allowed and what it guarantees, and what a fencing
 // token has prevented.
 #include "sim/findings/topics.hpp"
 

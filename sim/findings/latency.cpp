@@ -7,7 +7,7 @@
 namespace faultline::findings {
 namespace {
 
-/// Of the slowest workload, or of the two workloads, regions or kinds that differ most.
+/// Describes the slowest workload, or the two workloads, regions or kinds that differ most.
 struct UsualLatency {
   struct Group {
     std::string name;

@@ -126,7 +126,7 @@ Sentences lock_hold_text(const summary::LockHold& hold) {
       fmt::format("A contended row lock was held for {}, which allows {} commits/s on one row.",
                   wording::duration(hold.length), wording::rounded(1 / hold.length, 2));
   if (hold.deadlocks.known()) return text + "That includes the holder's own waits for locks.";
-  if (hold.commit < hold.length / 2) {
+  if (hold.is_mostly_before_commit()) {
     return text + fmt::format("The holder took {} before it began to commit.",
                               wording::duration(hold.length - hold.commit));
   }
@@ -209,7 +209,7 @@ std::optional<Finding> finding_of_bottleneck(const Summary& run, const Episodes&
   if (run.extrapolation.overloaded.empty()) {
     const auto& steady = run.diagnosis.bottleneck;
     const auto names_it = [&](const Episode* each) {
-      // Of two quotas of one service, the one that refused more is the limit.
+      // If a service has two quotas, the one that refused more is the limit.
       return each->limit && (each->limit->is_same(*steady) ||
                              (run.faults.empty() && each->limit->of == steady->of &&
                               steady->refused > 0 && each->limit->refused > steady->refused));

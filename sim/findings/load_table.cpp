@@ -141,7 +141,7 @@ class LoadTable {
 
   const Summary& run_;
   const Episode* episode_ = run_.limited_episode("all");
-  Limit limit_ = run_.limit_in("all").value_or(Limit{});  ///< of nobody, if none was diagnosed
+  Limit limit_ = run_.limit_in("all").value_or(Limit{});  ///< It is empty if none was diagnosed.
   std::string phase_ = run_.load_phase();
   const std::vector<Limit>& resources_ = run_.resources(phase_);
   std::vector<BuiltinMetric> metrics_ = metrics_of_view("load");

@@ -5,7 +5,7 @@
 namespace faultline::findings {
 namespace {
 
-/// Of all workloads together.
+/// Counts the lost updates of all workloads together.
 struct LostUpdates {
   Measured lost = 0, updates = 0;
   std::string workload{};  ///< if only one of several has lost any

@@ -123,6 +123,7 @@ Findings findings_of_operations(const Summary& run) {
     for (const summary::Resharding& move : store.leader_moves)
       found.push_back(finding(LeaderMoved{store.name, move, is_lossless}));
   }
+  for (Finding& each : found) each.is_operation = true;
   return found;
 }
 

@@ -1,5 +1,5 @@
 // Puts the findings of a run in order: its harms as harms_of() ranks them, what else is bad, what
-// went well, and how the system usually behaves.
+// is good, and how the system usually behaves.
 #include <cmath>
 
 #include "sim/findings/topics.hpp"
@@ -187,8 +187,7 @@ class RunFindings {
     std::size_t operations = 0;
     for (std::size_t i = 0; i < found_.size(); ++i) {
       // The first two operations are what the user asked about, whatever else happened.
-      const bool is_operation = found_[i].id == "resize" || found_[i].id == "leader_move";
-      if (is_operation && ++operations <= 2) continue;
+      if (found_[i].is_operation && ++operations <= 2) continue;
       length += found_[i].text().size();
       found_[i].is_detail = i > 0 && (found_[i].is_detail || i >= max_findings ||
                                       (i > 1 && i >= harms && length > max_length));

@@ -11,7 +11,7 @@ struct Monitored {
   std::string service, metric, sentence;
   Tone tone;
   Names quotes;
-  summary::Keyed<Measured> values{};  ///< of the metrics that it quotes
+  summary::Keyed<Measured> values{};  ///< These are the metrics that it quotes.
   Guesses timeouts{};
   FAULTLINE_FINDING("monitor", service, metric, quotes, values, timeouts)
 

@@ -119,7 +119,7 @@ Findings findings_of_sweep(const std::vector<Candidate>& points, const Names& co
     keep_least_harms(least, point.harms, point.settings);
   }
   const auto failing = static_cast<double>(points.size() - tied.size());
-  Harms beaten;  // of the worst point that each harm has ruled out
+  Harms beaten;  // It has the values of the worst point that each harm has ruled out.
   std::string decisive;
   for (const std::string& name : harms_by_weight(points)) {
     const Harm& best = (*std::ranges::min_element(tied, {}, by_harm(name)))->harms[name];

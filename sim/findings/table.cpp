@@ -87,7 +87,7 @@ Cell range_cell(const Measured& number, const std::string& unit, Format format) 
   if (!number.known()) return {};
   if (!format) format = [&](double value) { return wording::quantity(value, unit); };
   if (number.min == number.max) return {format(number), number, unit};
-  // Near 100 %, a share is judged by what it lacks.
+  // Near 100 %, the size of a share is its distance from 100 %.
   const double size = unit == "fraction" ? std::min<double>(number, 1 - number) : number.value;
   const bool is_wide = number.max - number.min > 0.1 * size;
   return {is_wide ? range_text(format(number.min), format(number.max)) : format(number), number,

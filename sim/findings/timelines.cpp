@@ -19,7 +19,7 @@ std::string shortened(const std::string& name) {
   return name.substr(0, end) + "...";
 }
 
-/// Of each chain, keeps the parts and settings that some other chain lacks.
+/// Keeps those parts and settings of each chain that some other chain lacks.
 Names distinguishing_words(const Names& chains) {
   std::vector<Names> words;
   for (const std::string& chain : chains) {

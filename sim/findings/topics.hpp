@@ -59,7 +59,7 @@ inline std::string property_checked_by(const std::string& model) {
 
 /// Where time went: "on the network to db".
 std::string place_of_delay(const Delay& delay);
-/// Of an event or a cause.
+/// Returns the text of an event or a cause, with its setting.
 template <class T>
 std::string with_setting(const T& event) {
   return event.text + (event.setting.empty() ? "" : " (" + event.setting + ")");
@@ -93,7 +93,7 @@ Findings remarks_of_run(const Summary& run);
 /// `episodes`: all but those of staleness. Each finding leaves out what an episode tells.
 std::optional<Finding> finding_of_availability(const Summary& run, const Episodes& episodes);
 std::optional<Finding> finding_of_bottleneck(const Summary& run, const Episodes& episodes);
-/// Of the workload in which conflicts aborted the largest share, if that is at least 0.1 %.
+/// Describes the workload in which conflicts aborted the largest share, if that is at least 0.1 %.
 std::optional<Finding> finding_of_aborts(const Summary& run);
 std::optional<Finding> finding_of_latency(const Summary& run);
 /// None if nothing was lost and no fault put that to the test.

@@ -52,7 +52,8 @@ std::string fault_text(const summary::Fault& fault) {
                                      : fmt::format("the {}", noun);
     // The name of a host does not say what runs on it.
     const std::string service = fault.services.size() == 1 ? fault.services[0] : "";
-    return name.find(service) == std::string::npos ? fmt::format("{} ({})", name, service) : name;
+    const bool is_named = service.empty() || (is_told && target.contains(service));
+    return is_named ? name : fmt::format("{} ({})", name, service);
   }
   return fmt::format("the fault \"{}\"", fault.fault);
 }

@@ -1,4 +1,4 @@
-// What pages of several runs say beside their figures, such as workloads that were cut short.
+// Words the caveats that several pages share, such as workloads that were cut short.
 import {escape, folded} from './html.mjs';
 import {legacyEstimateNotes} from './legacy.mjs';
 import {isCutShort} from './metrics.mjs';

@@ -91,7 +91,7 @@ const foldedInRun = {
   metric: ({of, metric = '', spec}, {result}) => {
     const service = result.services[of];
     if (headlineMetrics(service).length === 0) return !spec.vconcat && isFlat(spec);
-    // Of the many metrics of such a service, only a headline in a run with faults is open.
+    // Such a service has many metrics, so only a headline in a run with faults is open.
     return !service.metrics[metric].headline || result.faults.length === 0 || isFlat(spec);
   },
   parts: ({of}, {result}) => result.services[of].parts.length <= 2,
@@ -104,7 +104,7 @@ const foldedInRun = {
 const ofWorkloads = /^(availability|throughput|latency|staleness)/;
 
 /**
- * Of three or more workloads, those that no finding is about have their own charts folded.
+ * With three or more workloads, the charts of those that no finding is about are folded.
  * @param {Drawn & {kind: string}} chart
  * @param {Json} run
  */

@@ -65,7 +65,7 @@ export const resourcesIn = (result, phase) =>
 /**
  * The limits that the diagnosis names, that of the worst episode first.
  * @param {Json} result
- * @param {string} phase  Of a result that was stored without a diagnosis.
+ * @param {string} phase  It matters only for a result that was stored without a diagnosis.
  * @returns {Limit[]}
  */
 export function limitsOf(result, phase) {

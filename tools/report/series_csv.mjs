@@ -64,7 +64,7 @@ export function parseTimeSeries(text, path, scope) {
   const nanoseconds = (/** @type {number} */ time) => Math.round(time * 1e9);
   const step = nanoseconds(written[marker].value);
   const end = written[written.length - 1].time;
-  const nextChange = new Map(); // of the series that have a closing row
+  const nextChange = new Map(); // It has only the series that have a closing row.
   const settling = [];
   for (const row of written.slice(marker + 1).reverse()) {
     const key = `${row.scope} ${row.metric} ${row.name}`;

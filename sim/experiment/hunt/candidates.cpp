@@ -94,7 +94,7 @@ Json expecting_invariants(Json scenario) {
 
 Scenario CandidateRunner::read(const Document& document) const {
   Scenario scenario = read_scenario(document, registry_, folder_of_scenario(options_.scenario));
-  scenario.detect_warmup = false;  // claims are judged by all that happened, warm-up or not
+  scenario.detect_warmup = false;  // The checks include the warm-up.
   return scenario;
 }
 

@@ -1,4 +1,4 @@
-// Runs the scenarios that a hunt tries, each in its own process, and judges them by one check.
+// Runs the scenarios that a hunt tries, each in its own process, and applies one check to them.
 #pragma once
 
 #include "sim/experiment/hunt/search.hpp"
@@ -22,7 +22,7 @@ struct HuntFinding {
   std::vector<std::string> harm{};  ///< see harm_notes()
 };
 
-/// What a run is judged by: the hunt's check, with_probes() or with_read_back().
+/// A run is checked with the hunt's check, with_probes() or with_read_back().
 enum class HuntTest { claim, probes, read_back };
 
 /// The scenario, with the expectation that makes a run check invariants.

@@ -13,7 +13,7 @@ struct DefaultCheck {
   std::string note{};  ///< what a pass leaves unchecked
 };
 
-/// Of the first store that a workload sees, or else the first check that a monitor reports.
+/// Chooses the check of the first store that a workload sees, or else a monitor's first check.
 /// A built-in key-value store must be linearizable, and any other store must keep its claim.
 DefaultCheck default_check(const Scenario& scenario, Progress& progress);
 

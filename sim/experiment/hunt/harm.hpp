@@ -1,4 +1,4 @@
-// What a violation of linearizability did to clients, and whether the store promises otherwise.
+// Says what a violation of linearizability did to clients, and whether the store guarantees more.
 #pragma once
 
 #include <string>

@@ -1,4 +1,4 @@
-// Whether service comes back once the faults have ended. A run that ends badly is only a suspect.
+// Tests whether service comes back after the faults. A run that ends badly is not yet a violation.
 // It is repeated with a long rest and then a few fresh clients, so that neither a slow failover nor
 // overload counts as a protocol that is stuck.
 #pragma once

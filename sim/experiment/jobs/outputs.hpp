@@ -33,7 +33,7 @@ Outputs outputs_of_explanation(bool report);
 Outputs outputs_of_resilience(bool report);
 /// Without the scenarios of its rows.
 Outputs outputs_of_cap(bool report);
-/// Of a sweep's report alone: SweepFolder checks the rest.
+/// Lists only the files of a sweep's report. SweepFolder checks the rest.
 Outputs outputs_of_sweep_report(const Scenario& scenario);
 
 /// Changes nothing. `inputs` are the paths of the files that the command reads. Throws CannotWrite.

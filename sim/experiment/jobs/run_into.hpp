@@ -20,7 +20,7 @@ enum class RunFiles {
 /// Whether a result directory gets mechanisms.json, which takes a second run.
 enum class Mechanisms {
   none,
-  if_cheap,  ///< of a small run without applications in front of its stores; may be a stretch
+  if_cheap,  ///< A small run without applications records them, perhaps only for a part of it.
   always
 };
 

@@ -42,7 +42,7 @@ void watch_child();
 void stop_if_exhausted();
 
 /// For a parent whose child ended with exit_bad_input: warns of the limit that stopped it, if one
-/// did. Of several runs, only the first one's is reported.
+/// did. If there are several runs, only the first one's limit is reported.
 void report_limit(Progress& progress);
 
 /// For a parent whose child ended by this signal: whether a limit of the process has sent it. If

@@ -46,7 +46,7 @@ struct TradeOff {
   };
   Names runs;
   std::vector<Item> gains{}, prices{};
-  std::string cause{};  ///< of the last price
+  std::string cause{};  ///< It explains the last price.
   FAULTLINE_FINDING("trade_off", runs, gains, prices, cause)
 
   Finding text() const {
@@ -121,7 +121,7 @@ class TradeOffs {
  public:
   TradeOffs(const ComparedRuns& runs, const Quantities& quantities)
       : runs_(runs), quantities_(quantities) {
-    // Harms keep their order. Of the rest, the largest difference is named, with more weight for
+    // Harms keep their order. Then the largest other difference is named, with more weight for
     // the time of a fault and for medians.
     // What could happen is left to the table if the runs differ in what did.
     const bool has_answer = std::ranges::any_of(quantities, [](const Quantity& each) {

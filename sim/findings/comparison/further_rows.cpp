@@ -100,7 +100,7 @@ class FurtherRows {
     cold_sort(all_, {}, [](const Quantity& each) { return !each.phase_heading.empty(); });
   }
 
-  /// A latency of another time than the usual one is news if it rose, or if no other one differs.
+  /// The latency of another phase than the usual one is shown if it rose, or if no other differs.
   bool is_news(const MetricRef& latency, const std::string& usual) const {
     if (latency.phase == usual) return latency.path != "latency.p50";
     const MetricRef before{latency.of, latency.path, usual, latency.kind};
@@ -116,7 +116,7 @@ class FurtherRows {
   }
 
   /// Returns the regions if they differ in the latency of a kind in any run, and else one empty
-  /// name for all clients. Of many regions it returns the fastest and the slowest.
+  /// name for all clients. If there are many regions, it returns the fastest and the slowest.
   Names uneven_regions(const MetricRef& phase, const std::string& kind) const {
     constexpr std::size_t max_regions = 3;
     for (const ComparedRun& run : runs_) {
@@ -260,7 +260,7 @@ class FurtherRows {
         return fmt::format("{} is near its limit ({})", service, resource_in_use(busiest[0]));
       };
     }
-    // A part that one run lacks counts as zero. That it gets work done is no news.
+    // A part that one run lacks counts as zero. That it gets work done is not worth a row.
     const bool counts =
         is_lacked && most > found.min_gap && !(found.more_is_better && unit == "rate");
     offer(found, service, counts || was_asked ? 4 : 0);

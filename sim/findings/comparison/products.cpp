@@ -149,6 +149,26 @@ std::optional<Quantity> usual_latency(const ComparedRuns& runs) {
   return most;
 }
 
+/// Adds the rows of a condition below its heading.
+void add_condition_rows(Table& table, const StudiedCondition& condition,
+                        const Quantities& quantities) {
+  table.rows.push_back({condition.options});
+  for (const Quantity& each : quantities) {
+    table.rows.push_back(each.row());
+    if (each.id != "outage.longest") continue;
+    if (const auto extent = extent_row(condition.runs, each.metric.of))
+      table.rows.push_back(*extent);
+  }
+}
+
+/// Puts the differences first, and turns all other findings but those on products into details.
+void put_first(Findings& findings, Findings leads) {
+  leads.resize(std::min(leads.size(), max_findings));
+  std::erase_if(findings, [](const Finding& each) { return each.id == "no_difference"; });
+  for (Finding& each : findings) each.is_detail = each.id != "product";
+  findings.insert(findings.begin(), leads.begin(), leads.end());
+}
+
 }  // namespace
 
 bool are_different_products(const ComparedRuns& runs) {
@@ -184,13 +204,7 @@ void lead_with_differences(Page& page, const ComparedRuns& usual,
   for (auto [condition, quantities] : differences) {
     if (const auto failover = slow_failover(condition->runs); failover && quantities.size() < 2)
       quantities.push_back(*failover);
-    table.rows.push_back({condition->options});
-    for (const Quantity& each : quantities) {
-      table.rows.push_back(each.row());
-      if (each.id != "outage.longest") continue;
-      if (const auto extent = extent_row(condition->runs, each.metric.of))
-        table.rows.push_back(*extent);
-    }
+    add_condition_rows(table, *condition, quantities);
     // A subject is told again if its winner now clearly loses.
     const auto fresh = std::ranges::find_if(quantities, [&](const Quantity& each) {
       const auto told = winners.find(each.subject);
@@ -210,20 +224,13 @@ void lead_with_differences(Page& page, const ComparedRuns& usual,
                  difference("Without a fault", *latency, usual, table.columns));
     if (!page.bars) page.bars = {"bars", "", table.columns, "", {latency->row()}};
   }
-  leads.resize(std::min(leads.size(), max_findings));
-  if (differences.empty()) {
-    const Names note = differences_table(usual, tried, false).notes;
-    page.remarks.insert(page.remarks.begin(), note.begin(), note.end());
-  }
-  if (leads.empty()) {
-    const auto none = std::ranges::find(page.findings, "no_difference", &Finding::id);
-    if (none != page.findings.end() && differences.empty())
-      none->harm = "No clear difference was found in what clients saw, with or without a fault.";
-    return;
-  }
-  std::erase_if(page.findings, [](const Finding& each) { return each.id == "no_difference"; });
-  for (Finding& each : page.findings) each.is_detail = each.id != "product";
-  page.findings.insert(page.findings.begin(), leads.begin(), leads.end());
+  if (!leads.empty()) put_first(page.findings, std::move(leads));
+  if (!differences.empty()) return;
+  const Names note = differences_table(usual, tried, false).notes;
+  page.remarks.insert(page.remarks.begin(), note.begin(), note.end());
+  if (const auto none = std::ranges::find(page.findings, "no_difference", &Finding::id);
+      none != page.findings.end())
+    none->harm = "No clear difference was found in what clients saw, with or without a fault.";
 }
 
 }  // namespace faultline::findings

@@ -79,10 +79,9 @@ std::string Quantity::text_of(double value) const {
 }
 
 Row Quantity::row() const {
-  Row found{.title = title, .metric = id, .is_complement = id.ends_with("availability")};
-  // A row of one region would be too wide for four columns.
-  if (title.find(" in ") != std::string::npos)
-    replace_all(found.title, " without faults", ", no faults");
+  Row found{.title = row_title.empty() ? title : row_title,
+            .metric = id,
+            .is_complement = id.ends_with("availability")};
   for (const Measured& value : values) {
     found.cells.push_back(!value.known()        ? Cell{is_harm ? "unknown" : ""}
                           : found.is_complement ? range_cell(value.complement(), unit)
@@ -121,6 +120,9 @@ Quantity latency_quantity(const ComparedRuns& runs, const summary::MetricRef& me
   const std::string when = where + scope_text(runs[0].summary, metric.of, metric.phase);
   const bool is_usual = metric.phase == usual_phase(runs, metric.of);
   Quantity found = quantity_of(metric, what + when, "duration");
+  // A row of one region would be too wide for four columns.
+  if (!metric.region.empty() && metric.phase == "before")
+    found.row_title = what + where + scope_text(runs[0].summary, metric.of, "all") + ", no faults";
   found.says = {"",
                 "had a lower " + what +
                     (is_usual ? where + scope_text(runs[0].summary, metric.of, "all") : when) +
@@ -149,6 +151,7 @@ Quantity latency_quantity(const ComparedRuns& runs, const summary::MetricRef& me
   }
   if (least >= std::max(0.95, 1 - tail)) return found;
   found.title += " (successes only)";
+  if (!found.row_title.empty()) found.row_title += " (successes only)";
   // A run that fails its slow requests only looks fast, unless the others fail as many. The tail
   // beside many failures is their echo.
   if (least < 0.25 || least < most - 0.05 ||

@@ -32,7 +32,7 @@ struct Quantity {
   std::string chart{};
   bool is_harm = false;  ///< Risks are harms too. Other quantities are matters of speed or money.
   bool is_risk =
-      false;  ///< It says what the settings allow or promise, and not how much harm was done.
+      false;  ///< It says what the settings allow or guarantee, and not how much harm was done.
   bool always_shown = false;  ///< It has a row even if the runs are alike, unless all have zero.
   bool more_is_better = false;
   double min_ratio = 1.15, min_gap = 0;  ///< Smaller differences do not matter.
@@ -41,6 +41,7 @@ struct Quantity {
   bool none_may_be_chance = false;  ///< Otherwise none against some is always a difference.
   Format format{};
   Names cells{};                ///< If it is not empty, the table shows one of these for each run.
+  std::string row_title{};      ///< If it is not empty, the table shows it instead of `title`.
   std::string phase_heading{};  ///< It names the phase if the title does not.
   /// Returns why a run that has no harm in this quantity is worse than the best run.
   std::function<std::string(const Summary& run, const Summary& best)> cause{};

@@ -144,7 +144,7 @@ bool is_telling(const Quantity& harm, const ComparedRuns& runs) {
          !harm.is_trifle() && (harm.subject != "slowness" || gap_of(harm) > min_latency_gap);
 }
 
-/// A difference is news if the usual runs lack it, or have much less of it.
+/// A difference is shown if the usual runs lack it, or have much less of it.
 bool is_news(const Quantity& each, const Quantities& usual) {
   const auto same = std::ranges::find_if(usual, [&](const Quantity& other) {
     return each.id.ends_with(other.id) && other.differs() && other.best == each.best;

@@ -25,7 +25,7 @@ std::set<std::size_t> telling_points(const std::vector<capacity::Point>& curve) 
   return shown;
 }
 
-/// Of several missed objectives, it names the one that limits the capacity.
+/// If several objectives are missed, the cell names the one that limits the capacity.
 Cell objectives_cell(const StoredCapacity& answer, const capacity::Point& point) {
   if (point.missed.empty()) return {.text = "met", .tone = Tone::good};
   const bool limits = std::count(point.missed.begin(), point.missed.end(), answer.limited_by) > 0;

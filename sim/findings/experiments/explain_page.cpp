@@ -97,7 +97,7 @@ Page page_of_explanation(const StoredExplanation& answer, Medium medium,
   }
   Table untested{"not_tested", "not tested"};
   for (const StoredRerun& each : answer.not_tried) {
-    // Beside a remedy, a change that the scenario's reader refused is no news.
+    // Beside a remedy, a change that the scenario's reader refused is not worth showing.
     if (shows_all || remedies.commands.empty() || !(each.starved || each.why.starts_with('/')))
       untested.notes.push_back(each.change + ": " + each.why);
   }

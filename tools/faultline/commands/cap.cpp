@@ -91,7 +91,7 @@ std::vector<TestedStore> read_stores(const CapOptions& options) {
                         std::back_inserter(stores));
     } catch (const BadInput& error) {
       std::vector<Problem> problems = error.problems();
-      for (Problem& each : problems) each.line = is_file ? each.line : 0;  // of no file
+      for (Problem& each : problems) each.line = is_file ? each.line : 0;  // A name has no lines.
       throw BadInput(std::move(problems));
     }
   }

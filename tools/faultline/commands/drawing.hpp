@@ -30,7 +30,7 @@ struct DrawingRequest {
 // are none the worse for that. None are drawn where results could not be written. Throw NotDrawn.
 
 bool draw_reports(const DrawingRequest& request, Progress& progress);
-/// Of directories of results or sweeps.
+/// Draws the reports of folders that hold results or sweeps.
 bool draw_report(const std::vector<std::string>& folders, Progress& progress);
 /// Draws the witness in a folder that holds a verdict.json; none if nothing was broken.
 bool draw_verdict(const std::string& folder, Progress& progress);

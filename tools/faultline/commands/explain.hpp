@@ -1,4 +1,4 @@
-// `faultline explain`: tests a scenario's diagnosis by changing one suspect at a time.
+// `faultline explain`: tests a scenario's diagnosis by changing one possible cause at a time.
 #pragma once
 
 #include "tools/faultline/commands/answer_file.hpp"

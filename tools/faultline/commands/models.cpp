@@ -94,7 +94,7 @@ std::string parameter_entry(const ParameterInfo& info) {
   return text;
 }
 
-/// Of a store with many parameters, the ten that most questions are about.
+/// Returns the ten parameters that most questions are about, if a store has many.
 std::vector<std::string> main_parameters(const Model& model) {
   std::vector<std::string> ranked{"on_partition",   "else",
                                   "replicas",       "read_quorum",

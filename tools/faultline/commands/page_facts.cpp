@@ -12,7 +12,7 @@ namespace {
 struct PageFacts {
   struct Phase {
     summary::Measured longest_outage;
-    summary::Measured least_served;  ///< of any region or side; unknown if there is only one
+    summary::Measured least_served;  ///< It is unknown if there is only one region or side.
     FAULTLINE_FIELDS(longest_outage, least_served)
   };
   struct Workload {

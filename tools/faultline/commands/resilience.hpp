@@ -21,7 +21,7 @@ CLI::App* add_resilience_command(CLI::App& app, CLI::App& compare, RunOptions& r
 /// The exit status. Throws BadInput.
 int resilience_command(RunOptions run, const ResilienceOptions& options);
 
-/// For other commands: says which expectations only this one judges.
+/// Lets other commands say which expectations only this one checks.
 void warn_of_resilience_expectations(const std::vector<Scenario>& scenarios);
 
 }  // namespace faultline

@@ -1,4 +1,4 @@
-// `run --trace-window`: the messages and the replicas' state in a short stretch of a run.
+// `run --trace-window`: the messages and the replicas' state in a short window of a run.
 #pragma once
 
 #include <string>

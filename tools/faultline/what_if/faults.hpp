@@ -12,7 +12,7 @@ inline constexpr std::array partition_kinds{"minority", "follower-minority", "no
                                             "partial",  "one-way",           "client"};
 
 struct Incident {
-  Json entry;  ///< of "faults" or "changes", without a schedule; null for a fault on 0 nodes
+  Json entry;  ///< It goes into "faults" or "changes", has no schedule, and is null for 0 nodes.
   std::string text;
 };
 

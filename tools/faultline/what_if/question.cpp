@@ -264,7 +264,7 @@ bool Question::set_real_setting(const std::string& pointer, const Edit& setting)
   const Json assignments = assignments_of(document_.root(), pointer, typed);
   if (assignments == Json{{pointer, typed}}) return false;
   if (warn_if_no_effect(pointer, setting)) return true;
-  // A switch gives way to the setting that refines it, as appendonly does to appendfsync.
+  // A setting that refines a switch replaces it, as appendfsync replaces appendonly.
   const bool is_switch = is_one_of(in_lower_case(setting.value), {"true", "on", "yes"}) ||
                          (setting.name.ends_with("_enabled") && setting.value == "1");
   for (const auto& [own, value] : assignments.items()) {

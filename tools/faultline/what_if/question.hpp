@@ -75,7 +75,7 @@ class Question {
   std::vector<std::string> compared_;
   bool is_resumed_ = false;
   double timer_ = 0;
-  double end_ = 0;  ///< of the recovery from the last fault, in seconds
+  double end_ = 0;  ///< The recovery from the last fault ends at this second.
   std::string applying_;
   std::map<std::string, std::string> options_;  ///< that set them, by JSON pointer
 

@@ -9,7 +9,7 @@ export const gallery = 'gallery';
 export const place = computed(() => lesson.value?.section.id ?? file.value?.id ?? gallery);
 
 /**
- * @param {string} id @param {string[][]} [runs]  Of a section.
+ * @param {string} id @param {string[][]} [runs]  The runs that a section shows.
  * @param {boolean} [discards]  Without asking about edits.
  */
 export function goTo(id, runs, discards) {

@@ -38,7 +38,7 @@ export const suggestedText = signal(/** @type {string | null} */ (null));
 export const original = signal(/** @type {{name?: string, text: string} | null} */ (null));
 /** Unsaved texts that a change of the file has replaced, and that only Undo still has. */
 export const displaced = signal(/** @type {string[]} */ ([]));
-/** Of the last text that could be parsed. */
+/** This is the last text that could be parsed, as an object. */
 export const scenario = signal(/** @type {any} */ ({}));
 /** A wrong scenario may have an object here, which must not be drawn. @param {string} key */
 export const stringAt = (key) =>

@@ -8,7 +8,7 @@ export const limits = {
   connections: 128,
   jobs: 8,
   jobMinutes: 30,
-  memoryBytes: 4096 * MiB, // of each process
+  memoryBytes: 4096 * MiB, // This limit applies to each process.
   temporaryFileBytes: 4096 * MiB,
   answerBytes: 128 * MiB,
   messageBytes: 64 * 1024,

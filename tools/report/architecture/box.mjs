@@ -303,7 +303,7 @@ const readout = (markup, name, value, behind = () => '') => ({
     markup.element('text', {class: 'end', x: padding + width - 1, y: y + 9, text: value}),
 });
 
-/** @type {(name: string, letters: number) => string} Of a long name, the last noun stays. */
+/** @type {(name: string, letters: number) => string} A long name keeps its last noun. */
 const brief = (name, letters) =>
   shortened(name.length > letters ? name.replace(/ mean$/, '').replace(/.* /, '') : name, letters);
 

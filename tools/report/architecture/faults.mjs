@@ -41,7 +41,7 @@ function withRoles(sides, groups, struckHosts) {
 
 /**
  * @param {{faults: Span[], strikes?: Strike[]}} result
- * @param {import('./graph.mjs').Node[]} nodes  Of all services.
+ * @param {import('./graph.mjs').Node[]} nodes  The nodes of all services.
  * @returns {Fault[]}
  */
 export function faultsOf(result, nodes) {

@@ -39,7 +39,7 @@ function loadIn({resources, services}, service) {
  * @param {import('./graph.mjs').Architecture} architecture
  * @param {import('./graph.mjs').Graph} graph
  * @param {Frame[]} frames  Up to the one that is shown.
- * @param {import('./faults.mjs').Fault[]} known  Of the run before: frames have only labels.
+ * @param {import('./faults.mjs').Fault[]} known  The previous run's faults, since frames have only labels.
  * @param {string[]} [hidden]  The workloads and services that its text leaves out.
  * @returns {View}
  */

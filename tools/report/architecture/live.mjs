@@ -28,7 +28,7 @@ class LiveDiagram {
   #size = '';
   /** @type {Run | null} */
   #run = null;
-  /** @type {Views | undefined} Of the last run that ended. */
+  /** @type {Views | undefined} These show the last run that ended. */
   #views;
   /** @type {import('./graph.mjs').Graph} */
   #graph = {boxes: [], calls: []};

@@ -361,7 +361,7 @@ export class Views {
   }
 
   /**
-   * @param {string} name  Of a service.
+   * @param {string} name  The name of a service.
    * @param {Limit[]} used  Its resources; the first stands for it.
    * @param {Load['tag']} tag
    * @param {(values: number[] | undefined) => number} valueOf  A series at the time of the view.

@@ -16,7 +16,7 @@ const partNouns = new Map([
   ['stream_processor', 'partitions and stages'],
 ]);
 
-/** Of the same parts. The table of parts has all metrics. */
+/** The same parts get at most this many panels. The table of parts has all metrics. */
 const maxPanels = 3;
 const maxCells = 2400;
 const shades = 12;

@@ -198,7 +198,7 @@ function labelsOf({name, role, to, received}, fate, operations) {
   return ['request', 'response'].includes(name) ? [] : [messageName(name)];
 }
 
-/** @type {(example: Json, size: Size) => Timeline} of exactly this size */
+/** @type {(example: Json, size: Size) => Timeline} The timeline has exactly this size. */
 function draw(example, size) {
   const [lanes, messages] = [lanesInOrder(example), messagesOf(example)];
   const headings = lanes.map((lane) => ({
@@ -255,7 +255,7 @@ const [minStep, maxStep, maxZoom] = [38, 85, 1.1];
 
 /**
  * @param {Json} example spacetime.json, or an example of mechanisms.json
- * @param {Size} size whose height gives way to the number of lanes
+ * @param {Size} size Its height is changed to fit the number of lanes.
  */
 export function anomalyScene(example, {width, height}) {
   const [min, max] = [minStep, maxStep].map((step) => heightOf(example.lanes.length, step));

@@ -65,7 +65,10 @@ export function eventKindsOf(key, {faults}) {
   return [...order.flat(), 'read', 'write'].filter((kind) => present.has(kind));
 }
 
-/** Of the event of that kind nearest to `time`. @type {(key: Json, kind: string, time: number) => CloseUp | undefined} */
+/**
+ * Returns the close-up of the event of that kind that is nearest to `time`.
+ * @type {(key: Json, kind: string, time: number) => CloseUp | undefined}
+ */
 export function closeUpOf(key, kind, time) {
   const {operations: all, repairs: known = []} = /** @type {Record<string, Json[]>} */ (key);
   const [event] = eventsOf(key)

@@ -45,7 +45,7 @@ export class Diagram extends Scene {
 
 const firstLane = 44;
 
-/** @type {(lanes: number, step: number) => number} of a timeline whose lanes are `step` apart */
+/** @type {(lanes: number, step: number) => number} The timeline's lanes are `step` apart. */
 export const heightOf = (lanes, step) => 92 + step * (lanes - 1);
 
 /**

@@ -79,7 +79,7 @@ export function tellingTimeOfKey(key, {faults, duration}) {
 const hasLeader = ({replicas}) =>
   replicas.some(({conditions}) => conditions.some((/** @type {Json} */ {role}) => role === 'leader'));
 
-/** @type {(key: Json, time: number) => string} of the latest request, if it lacked replicas */
+/** @type {(key: Json, time: number) => string} Says if the latest request lacked replicas. */
 function failureAt(key, time) {
   const {operations, replicas} = /** @type {Record<string, Json[]>} */ (key);
   const latest = operations.findLast(({invoked}) => invoked <= time);

@@ -19,7 +19,7 @@ class CounterSampler {
   CounterSampler(const CounterSampler&) = delete;
   CounterSampler& operator=(const CounterSampler&) = delete;
 
-  /// Of a measure that is_sampled, or of the load by the shards or nodes that `series` asks for.
+  /// Follows a measure that is_sampled, or the load by the shards or nodes that `series` asks for.
   Json over_time(const PlotMeasure& measure, const std::string& series) const;
 
  private:

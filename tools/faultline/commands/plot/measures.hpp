@@ -16,7 +16,7 @@ struct PlotMeasure {
   bool of_service = false;
   Unit unit = Unit::none;
   bool is_counter = false;  ///< over time, it is drawn per second
-  bool is_sampled = false;  ///< of a service: the probe can follow it over time
+  bool is_sampled = false;  ///< It belongs to a service, and the probe can follow it over time.
 
   std::string key() const { return subject + " " + path + " " + column; }
   /// Its place in a result.

@@ -25,7 +25,7 @@ class SelectedOperations {
 
   /// For each interval, or else once, at x = 0. All metrics share their counts.
   Json values(const std::string& metric);
-  /// Of latencies, or of the age of stale reads.
+  /// Returns the distribution of latencies, or of the age of stale reads.
   Json distribution(const std::string& metric) const;
   /// [time since the key's latest acknowledged write, reads that saw the write, all reads]
   Json freshness() const;

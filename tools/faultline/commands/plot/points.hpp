@@ -18,7 +18,7 @@ struct PlotPoint {
   std::string over_time{};  ///< the text of timeseries.csv or trials_timeseries.csv
   std::string capacity_caveat{};
   std::string word{};                    ///< as on the command line, or the folder of a stored run
-  std::vector<std::string> overrides{};  ///< of `word`, with the schedule of faults written out
+  std::vector<std::string> overrides{};  ///< They apply to `word`, and spell out its faults.
   std::vector<std::string> compared{};   ///< These words share their load with it.
   std::vector<Json> probed{};            ///< by trial: see probe.hpp
 };

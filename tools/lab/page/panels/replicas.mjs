@@ -26,7 +26,7 @@ const rowOf = (key) => key % 2 ** 40;
 /** "shard.3" of "shard.3/0" @param {string} node */
 const groupOf = (node) => node.slice(0, node.lastIndexOf('/'));
 
-/** Of the first item from `at` on, or the last. @param {Json[]} items @param {number} at */
+/** Finds the first item from `at` on, or else the last. @param {Json[]} items @param {number} at */
 function positionAt(items, at) {
   const position = items.findIndex((each) => each.at >= at - 1e-9);
   return position < 0 ? items.length - 1 : position;

@@ -21,7 +21,7 @@ export function RequestTrace({run, from, to}) {
       const all = requestsOf(otlp).filter(
         (each) => each[0].start >= period.from && passesThrough(each, from, to),
       );
-      // Of later requests only the fast ones end in the window.
+      // Later requests end in the window only if they are fast.
       const early = all.filter(([root]) => root.start <= period.lastStart);
       return {requests: early.length > 0 ? early : all, messages};
     },

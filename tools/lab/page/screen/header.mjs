@@ -66,7 +66,7 @@ function Comparisons() {
   </div>`;
 }
 
-/** Of each variant. */
+/** Lists the exports of each variant. */
 const exports = () =>
   Object.fromEntries(
     state.variants.value.flatMap(({label}, i, all) => {

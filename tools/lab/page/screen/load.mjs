@@ -30,7 +30,7 @@ export function knobsIn(value, path) {
   return number ? [{path, number: Number(number.replace(/[_ ]/g, '')), unit}] : [];
 }
 
-/** Of each workload, defaults included. */
+/** Returns the controls of each workload, defaults included. */
 export const knobsOfWorkloads = () =>
   Object.entries(scenario.value.workloads ?? {}).map(([name, given]) => {
     const {arrivals, sessions} = {...lastResult.value?.result.as_run.workloads[name], ...given};

@@ -45,7 +45,7 @@ function hasRuns({runs: first, experiments, changes, files}, runs) {
 /**
  * The design is an edit of its lesson, of its scenario, or else of the empty design, so that a
  * reload keeps it.
- * @param {import('./link.mjs').Design} design @param {string} [name]  Of the file that it is from.
+ * @param {import('./link.mjs').Design} design @param {string} [name]  The file that it came from.
  */
 export async function openDesign(design, name) {
   const prepare = () => {
