@@ -2,7 +2,7 @@
 # Tests the scripts of the build itself, on small trees and mocks made for the purpose: how many
 # compilers start, which systems and versions of SimGrid are refused, which includes
 # tests/project/style.sh refuses, which failures tools/test reports, and which files tools/lint
-# reads.
+# and g++ read.
 set -uo pipefail
 tree=$(dirname "$(readlink -f "$0")")/../..
 work=$(mktemp -d)
@@ -25,12 +25,13 @@ expect 2 'such as models/replication/raft,' "$tree/tools/test" models/replicatio
 
 # In this tree, every tool is a mock. It fails if its command line matches $FAIL, and kills its
 # shell if it matches $KILL.
-mkdir -p mocked/{bin,tools,tests/{plugin,project}}
+mkdir -p mocked/{.ci,bin,tools,tests/{plugin,project}}
 cat > mocked/mock <<'END'
 #!/bin/bash
 case ${0##*/} in
   jobs) echo "${JOBS:-${OMP_NUM_THREADS:-1}}" ;;
-  ninja) printf '%s\n' a.o "a.o: CXX_COMPILER" ;;
+  ninja) printf '%s\n' {a,b}/Unity/unit.o "a.o: CXX_COMPILER" ;;
+  changed | cmake | lint) echo "${0##*/} $*" >> calls; echo a.cpp ;;
   clang-*) echo "version ${0##*-}.0" ;;
 esac
 [[ ! "$0 $*" =~ ${KILL:-^$} ]] || kill "$PPID"
@@ -38,22 +39,47 @@ esac
 END
 chmod +x mocked/mock
 for tool in bin/{cmake,ctest,ninja,shellcheck,clang-format-14,clang-tidy-22} \
-            tools/{configure,jobs,lessons,lint,setup} \
+            .ci/changed tools/{configure,jobs,lessons,lint,setup} \
             tests/{plugin/abi,project/course}.py; do
   ln -s "$work/mocked/mock" "mocked/$tool"
 done
 cp "$tree/tools/test" mocked/tools
 touch mocked/a.cpp
+for name in a b; do
+  mkdir -p "mocked/build-gcc-quick/$name/Unity"
+  echo "#include \"$work/mocked/$name.cpp\"" > "mocked/build-gcc-quick/$name/Unity/unit"
+done
 git -C mocked init -q && git -C mocked add a.cpp tools/test
-ci() { env PATH="$work/mocked/bin:$PATH" CHROMIUM=/bin/true "$@" mocked/tools/test --ci; }
+tier() { env PATH="$work/mocked/bin:$PATH" CHROMIUM=/bin/true "${@:2}" mocked/tools/test "$1"; }
+ci() { tier --ci "$@"; }
 for jobs in "" 1; do  # with and without the memory for steps in the background
-  expect 0 'all 17 steps passed \(0 not run' ci JOBS=$jobs
+  expect 0 'all 17 steps passed \(0 not run, 0 comparisons skipped' ci JOBS=$jobs
   expect 1 'FAILED: JavaScript and Python lint \(' ci JOBS=$jobs FAIL='lint js'
   expect 1 'FAILED: g\+\+ build \(' ci JOBS=$jobs FAIL='--build build-gcc'
   expect 1 'FAILED: tests, sanitized tests \(' ci JOBS=$jobs FAIL=ctest
 done
-expect 1 'FAILED: builds, tests and linters \(' ci KILL='lint js'
-expect 1 'FAILED: builds, tests and linters \(' ci KILL=lessons
+expect 1 'FAILED: tests, linters and lessons \(' ci KILL='lint js'
+expect 1 'FAILED: tests, linters and lessons \(' ci KILL='ctest --test-dir build '
+expect 1 'FAILED: build \(' ci FAIL='--build build '
+
+# g++ reads a unit if one of its sources has changed, or if it had warnings.
+expect 0 'headers a/Unity/unit.o $' grep gcc-quick mocked/calls
+echo warning > mocked/build-gcc-quick/b/Unity/unit.o.warnings
+expect 1 'FAILED: g\+\+ build \(' ci FAIL=b/Unity/unit.o
+
+mkdir -p mocked/build/Testing/Temporary
+printf 'SKIPPED: there is no %s\n' this that > mocked/build/Testing/Temporary/LastTest.log
+expect 0 'no that .*outside data: 2\. The data comes from .* 2 comparisons skipped' ci
+
+# The mark advances only if the tree is committed and both checks pass.
+commit() { git add -A && git -c user.name=test -c user.email=test@localhost commit -qm "$1"; }
+expect 1 'FAILED: committed \(' tier --mark
+(cd mocked && echo calls > .gitignore && rm calls && commit mocks)
+expect 1 'FAILED: C\+\+ lint \(' tier --mark FAIL='lint --changed'
+expect 1 'FAILED: g\+\+ build \(' tier --mark FAIL='--build build-gcc'
+expect 1 '^$' grep -e --mark mocked/calls
+expect 0 'Now commit' tier --mark
+expect 0 'changed --mark' cat mocked/calls
 
 # Sixteen cores, with 7 GB free, then 70 GB, then in containers of 4 GB and 1 GB.
 mkdir -p machine/{proc,sys/fs/cgroup}
@@ -172,7 +198,6 @@ includes sim/engine/a.cpp simgrid/s4u.hpp 1 'only sim/engine/simgrid'
 
 # A file of the release stays exempt when it is moved and then rewritten; a part split off is new.
 git init -q linted && cd linted && mkdir tools || exit 2
-commit() { git add -A && git -c user.name=test -c user.email=test@localhost commit -qm "$1"; }
 cp "$tree/tools/lint" tools/
 seq 100 > old.cpp
 commit release
@@ -184,6 +209,36 @@ seq 31 100 > split.cpp
 commit split
 touch untracked.hpp
 expect 0 '^split.cpp untracked.hpp $' tools/lint --list cpp
+
+# A change reaches the files that include it. Without a mark that can be trusted, it reaches all.
+git init -q ../marked && cd ../marked && mkdir .ci sim plugin || exit 2
+cp "$tree/.ci/changed" .ci
+touch sim/{base.hpp,other.cpp}
+echo '#include "sim/base.hpp"' > sim/middle.hpp
+echo '#include "middle.hpp"' > sim/top.cpp
+echo '#include <faultline/middle.hpp>' > plugin/mine.cpp
+commit first
+all='^plugin/mine.cpp sim/base.hpp sim/middle.hpp sim/other.cpp sim/top.cpp $'
+expect 0 "$all" .ci/changed
+.ci/changed --mark
+expect 0 '^$' .ci/changed
+echo '// changed' > sim/base.hpp
+commit second
+expect 0 '^plugin/mine.cpp sim/base.hpp sim/middle.hpp sim/top.cpp $' .ci/changed
+.ci/changed --mark
+touch sim/new.cpp
+expect 0 '^sim/new.cpp $' .ci/changed
+rm sim/{new,other}.cpp
+expect 0 '^sim/top.cpp $' .ci/changed
+git checkout -q sim
+for file in .clang-tidy sim/CMakeLists.txt; do
+  touch "$file"
+  expect 0 "$all" .ci/changed
+  rm "$file"
+done
+expect 0 "$all" env CLANG_TIDY="echo 99.0.0" .ci/changed
+sed -i 's/^[0-9a-f]*/0123456789abcdef/' .ci/checked
+expect 0 "$all" .ci/changed
 
 echo "tools: $problems problems"
 (( problems == 0 ))

@@ -5,7 +5,7 @@
 #   SIMGRID_PLATFORMS=FOLDER tests/sim/engine/platform_examples.sh PROGRAM
 set -euo pipefail
 if [[ -z ${SIMGRID_PLATFORMS:-} ]]; then
-  echo "skipped: SIMGRID_PLATFORMS is not set"
+  echo "SKIPPED: SimGrid's example platforms are missing (set SIMGRID_PLATFORMS)"
   exit 77
 fi
 program=$(readlink -f "$1")

@@ -101,5 +101,6 @@ class PublicTraces(ImportCase):
 
 if __name__ == "__main__":
     if not TRACES.exists():
+        print(f"SKIPPED: there is no {TRACES} (set FAULTLINE_REFERENCES)")
         sys.exit(77)
     unittest.main()
