@@ -74,8 +74,7 @@ set(CPACK_PACKAGING_INSTALL_PREFIX /usr)
 set(CPACK_STRIP_FILES ON)
 set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_PACKAGE_SECTION science)
-# Debian's libraries, as the program needs them; reports and the lab need node, and images librsvg.
-set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
+# This script finds the libraries to depend on. Reports and the lab need node, and images librsvg.
 set(CPACK_PRE_BUILD_SCRIPTS ${CMAKE_SOURCE_DIR}/cmake/deb_runtimes.cmake)
 set(CPACK_DEBIAN_PACKAGE_RECOMMENDS
     "nodejs (>= 26), librsvg2-bin, fonts-liberation, fonts-dejavu-core, xdg-utils")

@@ -40,10 +40,15 @@ function(faultline_precompiled name)
   target_precompile_headers(precompiled_${name} PRIVATE ${FAULTLINE_COMMON_HEADERS} ${arg_HEADERS})
 endfunction()
 faultline_precompiled(hot OPTIONS ${tuning})
-faultline_precompiled(cold HEADERS <filesystem> <fstream> <nlohmann/json.hpp>
-                                   <sim/model/registry.hpp> <sim/run/result/result.hpp>
-                                   <sim/scenario/reader/reader.hpp>
-                      OPTIONS ${FAULTLINE_COLD})
+set(cold_headers <filesystem> <fstream> <nlohmann/json.hpp> <sim/model/registry.hpp>
+                 <sim/run/result/result.hpp> <sim/scenario/reader/reader.hpp>)
+faultline_precompiled(cold HEADERS ${cold_headers} OPTIONS ${FAULTLINE_COLD})
+# The reader runs several times for each command, and for each schedule of a hunt.
+set(reader_options ${FAULTLINE_COLD})
+if(reader_options STREQUAL -O0)
+  list(APPEND reader_options $<$<CONFIG:RelWithDebInfo>:-O1>)
+endif()
+faultline_precompiled(reader HEADERS ${cold_headers} OPTIONS ${reader_options})
 # Models and metrics are much code, and a small part of a run's time. Without tail calls, each
 # coroutine that hands over to another at the same instant would deepen the stack.
 faultline_precompiled(warm HEADERS <sim/components/rpc/caller.hpp> <sim/model/registry.hpp>
@@ -55,9 +60,9 @@ function(faultline_compile_as target name)
   target_compile_options(${target} PRIVATE $<TARGET_PROPERTY:precompiled_${name},COMPILE_OPTIONS>)
 endfunction()
 
-#   faultline_library(NAME [COLD|WARM] SOURCES GLOB... [EXCEPT GLOB...] [LINKS LIBRARY...])
+#   faultline_library(NAME [COLD|READER|WARM] SOURCES GLOB... [EXCEPT GLOB...] [LINKS LIBRARY...])
 function(faultline_library name)
-  cmake_parse_arguments(arg "COLD;WARM" "" "SOURCES;EXCEPT;LINKS" ${ARGN})
+  cmake_parse_arguments(arg "COLD;READER;WARM" "" "SOURCES;EXCEPT;LINKS" ${ARGN})
   file(GLOB sources CONFIGURE_DEPENDS ${arg_SOURCES})
   if(arg_EXCEPT)
     file(GLOB excepted ${arg_EXCEPT})
@@ -66,8 +71,12 @@ function(faultline_library name)
   list(FILTER sources EXCLUDE REGEX "${FAULTLINE_OMITTED}")
   add_library(faultline_${name} STATIC ${sources})
   target_link_libraries(faultline_${name} PUBLIC faultline_dependencies ${arg_LINKS})
-  if(arg_COLD)
-    faultline_compile_as(faultline_${name} cold)
+  if(arg_COLD OR arg_READER)
+    if(arg_READER)
+      faultline_compile_as(faultline_${name} reader)
+    else()
+      faultline_compile_as(faultline_${name} cold)
+    endif()
     # Cold and hot halves call each other, and GNU ld reads an archive only where it is named.
     set_target_properties(faultline_${name} PROPERTIES LINK_INTERFACE_MULTIPLICITY 6)
     set_property(GLOBAL APPEND PROPERTY FAULTLINE_COLD_LIBRARIES faultline_${name})

@@ -6,7 +6,7 @@ set(cold distribution_parser exports/* parameters same_word sandbox total_rows u
 list(TRANSFORM cold REPLACE "(.+)" "core/\\1.cpp")
 faultline_library(core SOURCES core/*.cpp core/*/*.cpp EXCEPT ${cold}
                   LINKS faultline_os faultline_parsers)
-faultline_library(parsers COLD SOURCES ${cold} LINKS faultline_core)
+faultline_library(parsers READER SOURCES ${cold} LINKS faultline_core)
 
 faultline_library(engine SOURCES engine/*.cpp engine/simgrid/*.cpp
                   LINKS faultline_core SimGrid::SimGrid EXPAT::EXPAT)
@@ -27,7 +27,7 @@ set(reading changes cluster json presets prices reader scaling schema settings t
 list(TRANSFORM reading REPLACE "(.+)" "scenario/\\1/*.cpp")
 set(strict_json scenario/json/strict.cpp)
 faultline_library(json SOURCES ${strict_json})
-faultline_library(scenario COLD SOURCES ${reading} ${cold} EXCEPT ${strict_json}
+faultline_library(scenario READER SOURCES ${reading} ${cold} EXCEPT ${strict_json}
                   LINKS faultline_json faultline_workload)
 include(${CMAKE_SOURCE_DIR}/cmake/embedded_data.cmake)
 
@@ -35,8 +35,8 @@ include(${CMAKE_SOURCE_DIR}/cmake/embedded_data.cmake)
 set(diagnosis diagnose limits loss_cause reasons reigns staged_surge triggers)
 set(result architecture bottleneck cause_wording caveats consistency diagnosis_json expectations
            extrapolation fault_effects frames guarantees manifest monitor_json partial query_figures
-           replica_views result service_usage services_json sharding_json timeline usage_figures
-           blocked_shards_json path_labels)
+           replica_views result service_usage services_json sharding timeline usage_figures
+           blocked_shards path_labels)
 list(TRANSFORM diagnosis PREPEND diagnosis/)
 list(TRANSFORM result PREPEND result/)
 set(cold ${diagnosis} ${result} cost/bill metrics/pacelc tracing/replay_views tracing/sequence

@@ -20,7 +20,7 @@ OPERATIONS = 200_000
 
 def cpu_seconds(program: str, services: dict[str, object], workload: dict[str, object],
                 count: int) -> float:
-    """Of a run with `count` records or operations."""
+    """Measures a run with `count` records or operations."""
     rate = min(RATE, count)
     clients: dict[str, object] = {"target": "s", "arrivals": {"poisson": f"{rate}/s"}}
     clients.update(workload)

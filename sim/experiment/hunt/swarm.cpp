@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 #include <set>
+#include <utility>
 
 #include <fmt/format.h>
 
@@ -147,9 +148,14 @@ class Swarm {
       Json set = {{pointer + (of_hosts ? "/hosts" : "/nodes"), size + random_.below(3)}};
       const std::string leader = fmt::format("{}/{}", store.name, random_.below(size));
       if (random_.chance(0.4)) set = {{pointer + "/leader", leader}};
-      const Json before = json.value("changes", Json::array());
       json["changes"].push_back({{"at", milliseconds_text(at)}, {"set", set}});
-      if (!is_valid_(json)) json["changes"] = before;
+    }
+    // Each check plans all changes again, so they are checked one by one only if one is refused.
+    if (!json.contains("changes") || is_valid_(json)) return;
+    const Json drawn = std::exchange(json["changes"], Json::array());
+    for (const Json& change : drawn) {
+      json["changes"].push_back(change);
+      if (!is_valid_(json)) json["changes"].erase(json["changes"].size() - 1);
     }
   }
 

@@ -19,7 +19,7 @@
 #include "sim/run/result/outage_figures.hpp"
 #include "sim/run/result/path_labels.hpp"
 #include "sim/run/result/result.hpp"
-#include "sim/run/result/sharding_json.hpp"
+#include "sim/run/result/sharding.hpp"
 #include "sim/run/result/usage_figures.hpp"
 #include "sim/scenario/changes/spare_hosts.hpp"
 #include "sim/scenario/presets/preset_wording.hpp"

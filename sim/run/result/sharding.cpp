@@ -1,4 +1,4 @@
-#include "sim/run/result/sharding_json.hpp"
+#include "sim/run/result/sharding.hpp"
 
 #include <algorithm>
 #include <cmath>

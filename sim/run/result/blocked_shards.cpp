@@ -7,7 +7,7 @@
 #include "sim/run/metrics/same_outage.hpp"
 #include "sim/run/metrics/tally.hpp"
 #include "sim/run/result/sharded_service.hpp"
-#include "sim/run/result/sharding_json.hpp"
+#include "sim/run/result/sharding.hpp"
 
 namespace faultline {
 namespace {
