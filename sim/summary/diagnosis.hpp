@@ -18,7 +18,7 @@ struct Guess {
   std::string pointer;
   std::string value;
   bool is_wait = false;  ///< it is a step that waits
-  Measured utilisation;  ///< of the resource that it sizes, if that is among the busiest
+  Measured utilisation;  ///< It is known if its resource is among the busiest.
   FAULTLINE_FIELDS(pointer, value, is_wait, utilisation)
 };
 
@@ -40,7 +40,7 @@ struct Guesses {
 struct Basis {
   Names no_cpu{};        ///< services whose requests cost nothing
   std::string preset{};  ///< what a preset assumes of the setting that sizes it, as a clause
-  Guesses guesses;       ///< of its size and of the load
+  Guesses guesses;       ///< They concern its size and the load.
   Guesses other_limits;
   FAULTLINE_FIELDS(no_cpu, preset, guesses, other_limits)
 };
@@ -254,8 +254,8 @@ struct Episode {
   bool ongoing = false, metastable = false, no_failover = false;
   Symptom symptom;
   Trigger trigger;
-  std::vector<Cause> reasons;  ///< of requests that failed or were late
-  std::vector<Cause> causes;   ///< of those that failed, which they add up to
+  std::vector<Cause> reasons;  ///< They explain requests that failed or were late.
+  std::vector<Cause> causes;   ///< They add up to the failed requests.
   std::optional<Limit> limit, filled;
   Delay delay;
   std::optional<Amplifier> amplifier;

@@ -26,10 +26,10 @@ struct Harm {
   Measured value, low;
   Measured high;              ///< unknown if there is no bound
   std::string harm;           ///< the name of its kind
-  std::string why;            ///< of a risk
+  std::string why;            ///< It says what allows a risk.
   std::string reason;         ///< why a guarantee is missing
   std::string at;             ///< see keep_least_harms()
-  std::string checker{};      ///< of a check
+  std::string checker{};      ///< It names the checker of a violation.
   std::string pooled_name{};  ///< its name without the workload; it is not stored
   FAULTLINE_FIELDS(value, low, high, harm, why, reason, at, checker)
 

@@ -14,7 +14,7 @@ namespace faultline::summary {
 
 /// A value has the wrong type.
 struct Damaged : std::exception {
-  std::string pointer;  ///< of that value
+  std::string pointer;  ///< It points to that value.
   std::string expected;
 
   explicit Damaged(std::string wanted) : expected(std::move(wanted)) {}

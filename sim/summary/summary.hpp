@@ -79,7 +79,7 @@ struct Requests {
 /// The longest outage of any clients of a workload, apart from that of the start-up.
 struct Outage {
   Measured length = 0;
-  std::string kind;      ///< of the operations; empty if it hit all
+  std::string kind;      ///< It is empty if the outage hit all kinds of operation.
   Names places;          ///< regions or sides; empty if it hit all
   std::string phase;     ///< that has the largest part of it
   Measured clients = 1;  ///< Those places sent this share of the requests.
@@ -250,7 +250,7 @@ struct Service {
   std::optional<FullCopy> full_copy;
   std::vector<MonitorFinding> findings;
   Named<Guarantee> guarantees;
-  std::optional<std::vector<Part>> parts;  ///< of a service with a monitor
+  std::optional<std::vector<Part>> parts;  ///< Only a service with a monitor has them.
   /// Those that it calls through a client library. The wait for them counts as its own work.
   Names untraced;
   std::optional<std::string> preset;  ///< empty if it has none; older results lack the key
@@ -295,9 +295,9 @@ struct Check {
   std::string checker;  ///< empty if it checked the whole run, and not one service
   std::string subject;  ///< the service that it checked
   std::string service;  ///< whose monitor made it; empty for a consistency model
-  Verdict verdict{};    ///< of trials: invalid if any was
+  Verdict verdict{};    ///< Trials are invalid if any one was.
   Measured checked, violations;
-  Measured invalid, held;  ///< of trials: how many violated it, and the share that did not
+  Measured invalid, held;  ///< So many trials violated it, and this share did not.
   Measured unknown, valid_in_sample;  ///< So many trials had these verdicts.
   std::vector<Witness> witness;
   Names anomalies;          ///< What broke an isolation level, such as "G2-item".

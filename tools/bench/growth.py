@@ -69,7 +69,7 @@ class NotMeasured(Exception):
 
 @dataclass
 class Cost:
-    """Of one command, with the processes that it started."""
+    """What one command cost, with the processes that it started."""
     seconds: float
     megabytes: float
     operations: int = 0

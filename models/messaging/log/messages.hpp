@@ -25,7 +25,7 @@ enum class Status : std::uint8_t {
   not_enough_replicas,
   out_of_sequence,
   unconfirmed,  ///< appended, but not known to be committed
-  fenced,       ///< of a member or a transaction that has been replaced
+  fenced,       ///< The member or the transaction has been replaced.
   no_session,
   diverged,  ///< the reader has records that the leader has not
   deleted,   ///< the offset lies before the start of the log
@@ -123,7 +123,7 @@ struct Produce : RequestFor<Produced> {
 struct FetchPosition {
   Offset offset = 0;
   Epoch leader_epoch = no_epoch;  ///< as it knows it; no_epoch: it wants the partition no more
-  Epoch last_epoch = no_epoch;    ///< of the record before the offset, if it knows that
+  Epoch last_epoch = no_epoch;    ///< The record before the offset has it, if known.
 };
 
 struct FetchedPartition {
@@ -131,7 +131,7 @@ struct FetchedPartition {
   FetchPosition from;
   Status status = Status::ok;
   Offset next = 0;  ///< where to go on: after the entries, where the logs diverge, or the log start
-  Epoch epoch = no_epoch;  ///< of the record before `next`
+  Epoch epoch = no_epoch;  ///< The record before `next` has this epoch.
   Offset high_watermark = 0;
   std::size_t entries = 0;
 };
@@ -158,7 +158,7 @@ struct Fetch : RequestFor<Fetched> {
   std::uint32_t session = 0;
   std::uint64_t sequence = 0;
   bool full = false;              ///< it starts the session anew
-  BrokerId follower = no_broker;  ///< of a consumer: none
+  BrokerId follower = no_broker;  ///< A consumer is no broker.
   Incarnation incarnation{};
   bool read_committed = false;
   List<std::pair<PartitionId, FetchPosition>> changes;

@@ -66,7 +66,7 @@ class Client : private Socket::Listener {
   std::vector<EndpointId> replicas_;
   bool started_ = false;
   std::shared_ptr<Socket> socket_;
-  std::uint64_t term_ = 0;  ///< of the leader at its other end
+  std::uint64_t term_ = 0;  ///< It is the term of the leader at the other end.
   messaging::Signal closed_;
 };
 

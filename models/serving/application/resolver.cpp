@@ -295,7 +295,7 @@ class StepResolver {
     if (step.add && !can(add) && has_conditional_writes(target)) step.action = Action::increment;
     if (step.remove) {
       const bool stores = !is_application(who_answers(services_, target, put));
-      step.kind = stores && !can(remove) ? put : remove;  // of a tombstone
+      step.kind = stores && !can(remove) ? put : remove;  // The put writes a tombstone.
     } else {
       step.kind = step.is_conditional() ? put : custom_kind(given.key);
     }

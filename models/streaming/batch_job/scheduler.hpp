@@ -94,7 +94,7 @@ class Scheduler {
   bool running_ = false;
   std::vector<JobTask> tasks_;
   std::deque<std::size_t> waiting_;
-  std::vector<Duration> durations_;  ///< of the tasks that have finished
+  std::vector<Duration> durations_;  ///< The finished tasks took so long.
 
   messaging::Signal changed_;
   TaskScope scope_;

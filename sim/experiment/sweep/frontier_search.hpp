@@ -17,7 +17,7 @@ struct FrontierQuestion {
   std::vector<FrontierBound> bounds;
   std::vector<FrontierCost> costs;
   std::vector<std::uint64_t> looks;
-  double confidence = usual_confidence;  ///< of one interval, corrected for all of them
+  double confidence = usual_confidence;  ///< It is corrected for the number of intervals.
 
   const MetricRef* measured_cost() const {
     return costs.back().figure ? &*costs.back().figure : nullptr;

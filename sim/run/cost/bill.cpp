@@ -67,7 +67,7 @@ struct BilledAmount {
   double BillItems::*item;
   const Rate* rate;
   double amount;
-  double unit;  ///< of the amount, that the rate's prices are for
+  double unit;  ///< The rate's prices are for this amount.
 };
 
 /// The bill of a month that is all like one time of the run.

@@ -17,10 +17,10 @@ namespace faultline {
 struct RequestTotals {
   double reads = 0;  ///< in the units of its tariff, like the next
   double writes = 0;
-  double written_bytes = 0;  ///< of all writes, once each
-  double first_bytes = 0;    ///< of rows from before the run, as far as reads have shown them
-  double new_bytes = 0;      ///< of keys that are inserted, of which there is no end
-  double bounded_bytes = 0;  ///< of keys that are drawn from a key space
+  double written_bytes = 0;  ///< Each write counts once.
+  double first_bytes = 0;    ///< Reads have found these in rows from before the run.
+  double new_bytes = 0;      ///< These went to inserted keys, whose number has no bound.
+  double bounded_bytes = 0;  ///< These went to keys that are drawn from a key space.
   double full_bytes = 0;     ///< what those would come to if all were written
 };
 

@@ -21,7 +21,7 @@ struct Symptom {
   std::uint64_t timed_out = 0;
   double value = 0;  ///< a share; the median of the slow requests; the peak of a lag
   double usual = 0;
-  const EventKind* gauge = nullptr;  ///< of a lag
+  const EventKind* gauge = nullptr;  ///< It measures a lag.
   Duration outage{0};                ///< the longest, if outages are most of the episode
   std::size_t outages = 0;
   Duration full_outage{0};      ///< the longest that hit all kinds and regions
@@ -32,7 +32,7 @@ struct Symptom {
   // Those affected, unless all were alike:
   std::vector<OperationKind> kinds{};
   std::vector<std::uint16_t> regions{};
-  std::vector<std::string> sides{};  ///< of a partition, where no region stands for them
+  std::vector<std::string> sides{};  ///< They name a partition's sides if no region does.
   Time outage_from{};                ///< the start of the last outage
 };
 
@@ -92,19 +92,19 @@ struct FailureCauses {
 struct Delay {
   Charge charge;
   double share = 0;
-  double seconds = 0;         ///< of a request on average, on all charges; 0 of a verdict
+  double seconds = 0;         ///< The mean request took so long. A refusal has 0.
   bool several_hops = false;  ///< The share is that of the network to several services.
 };
 
 struct HeavyUser {
   RequestGroup group;
-  double share = 0;  ///< of the time for which a resource was used
+  double share = 0;  ///< It took this share of the resource's busy time.
   double share_of_requests = 0;
 };
 
 struct Limit {
   ResourceUsage usage;
-  std::optional<double> share{};  ///< of the time or of the failures; none without sampled requests
+  std::optional<double> share{};  ///< It explains this share of the time or the failures.
   std::optional<HeavyUser> user{};
 };
 
@@ -130,10 +130,10 @@ struct StaleSource {
   using Kind = StaleKind;
   OwnerId service = no_owner;
   OwnerId keeper = no_owner;
-  double share = 0;  ///< of the stale reads
+  double share = 0;  ///< It gave this share of the stale reads.
   Kind kind = Kind::replica;
   EndpointId node = no_endpoint;  ///< if one answered all of them
-  bool filled_stale = false;  ///< of a cache: other stale reads came from the replicas behind it
+  bool filled_stale = false;  ///< The replicas behind this cache gave stale reads too.
   bool missed_while_down = false;     ///< most missed a write from a time when their node was down
   bool missed_while_cut_off = false;  ///< or when a partition kept it from its leader
   bool during_backlog = false;        ///< most began while an apply backlog grew or then drained
@@ -250,7 +250,7 @@ struct Diagnosis {
   std::vector<Conflicts> conflicts;
   /// These workloads had too few stale reads for an episode.
   std::vector<std::pair<OwnerId, StaleSource>> stale;
-  std::vector<DataLoss> losses;      ///< of most of a service's lost writes
+  std::vector<DataLoss> losses;      ///< Each explains most of a service's lost writes.
   std::vector<OwnerId> split_brain;  ///< services that lost writes, and had two leaders at once
   std::vector<Episode> episodes;     ///< the worst first
   std::optional<RequestPaths> paths;

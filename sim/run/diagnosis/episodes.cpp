@@ -75,7 +75,7 @@ double tolerated_slow(const Run& run, std::uint16_t workload) {
     return fault != nullptr && fault->injection.latency.mean() > 0;
   };
   if (std::ranges::any_of(run.scenario().faults, delays)) return min_share;
-  constexpr double share_of_shard = 0.25;  // of its requests, as an election holds only some
+  constexpr double share_of_shard = 0.25;  // An election holds only some of its requests.
   double share = 0.1;
   for (const BlockedAttempt& each : run.blocked_attempts()) {
     if (run.history().operations.get(each.operation, &Operation::workload) != workload) continue;

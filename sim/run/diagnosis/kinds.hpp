@@ -21,7 +21,7 @@ constexpr auto names_of(Blame) { return std::array{"tested", "untested", "no_riv
 enum class DelayKind : std::uint8_t {
   wait,          ///< for `resource`
   work,          ///< on `resource`
-  timer,         ///< of the kind of `resource`
+  timer,         ///< `resource` names the kind of timer.
   coordination,  ///< for other nodes, a commit or a leader
   network,       ///< to the service and back
   unreachable,   ///< for a node that is down, paused or cut off

@@ -216,7 +216,7 @@ std::optional<Amplifier> find_amplifier(const Evidence& evidence, const Episode&
 
   std::vector<std::pair<double, Amplifier::Source>> sources;  // with their shares
   double by_retries = 1;
-  double max_excess = 0;  // of a source that repeats no request
+  double max_excess = 0;  // It is kept for the sources that repeat no request.
   for (const auto& [key, event] : now.events) {
     const auto [reason, rate] = event;
     const OwnerId owner = key.first;

@@ -15,7 +15,7 @@ namespace faultline {
 namespace {
 
 constexpr double min_surge = 1.2;
-constexpr double min_surge_deviations = 5;  // of a Poisson count
+constexpr double min_surge_deviations = 5;  // The count is taken to be Poisson.
 
 /// Over parts of the run in which there was any load: the mean of those near the lower quartile.
 double usual_load(const Evidence& evidence, TimeWindow run) {

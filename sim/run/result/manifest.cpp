@@ -20,7 +20,7 @@ struct ResultGroup {
   std::string main;
   std::string page;
   std::vector<std::string> others{};            ///< The first is always written.
-  std::string start = "{\n \"faultline\": \"";  ///< of the main file, in every release
+  std::string start = "{\n \"faultline\": \"";  ///< The main file of every release begins so.
 };
 
 const std::vector<ResultGroup>& result_groups() {

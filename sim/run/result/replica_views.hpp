@@ -20,7 +20,7 @@ ReplicaRole role_and_term(const Service& service, std::size_t number);
 /// Samples the nodes of a run at even steps, for replicas.json.
 class ReplicaSampler {
  public:
-  static constexpr std::size_t max_nodes = 50;  ///< of a service
+  static constexpr std::size_t max_nodes = 50;  ///< The limit is for each service.
 
   /// Before Run::simulate().
   ReplicaSampler(Run& run, Time from, Time to);

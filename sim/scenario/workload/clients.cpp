@@ -108,7 +108,7 @@ Clients::Client::Client(Clients& all, const ClientSite& site, HostId host, NodeO
 
 struct Clients::Bearings {
   Resolver resolver;
-  NodeOrder order;  ///< of those that the last operation could ask
+  NodeOrder order;  ///< It orders the nodes that the last operation could ask.
 };
 
 Clients::Clients(const WorkloadContext& context)

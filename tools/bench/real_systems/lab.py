@@ -148,7 +148,7 @@ class Lab:
 
     @property
     def last_pid(self) -> int:
-        """Of the server that was started last."""
+        """The process ID of the server that was started last."""
         return self._processes[-1][0].pid
 
     async def listen(self, handler: Handler) -> int:
