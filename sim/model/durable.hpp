@@ -47,8 +47,7 @@ Parameter<P> group_durability_choice(Durability P::*member, std::string sentence
   return choice("durability", member, std::move(sentence),
                 {{"group", Durability::memory,
                   "not modelled: a node stands for a replica group that never fails as a whole, so "
-                  "a process "
-                  "crash loses no data"},
+                  "a process crash loses no data"},
                  {"write", Durability::write,
                   "a process crash: the write has reached the OS page cache"},
                  {"fsync", Durability::fsync, "a power loss: the write is synced to disk"}})

@@ -133,9 +133,8 @@ Json json_of(const T& value) {
   };
   if constexpr (std::derived_from<T, Measured>) {
     if (!std::isfinite(value.value)) return nullptr;
-    const bool is_whole = (form == Form::finding || std::is_same_v<T, Count>)&&value.value ==
-                              std::floor(value.value) &&
-                          std::abs(value.value) < 1e15;
+    constexpr bool may_be_whole = form == Form::finding || std::is_same_v<T, Count>;
+    const bool is_whole = may_be_whole && value == std::floor(value) && std::abs(value) < 1e15;
     return is_whole ? Json(static_cast<std::int64_t>(value.value)) : Json(value.value);
   } else if constexpr (std::is_same_v<T, Flag>) {
     return static_cast<bool>(value);
@@ -148,9 +147,10 @@ Json json_of(const T& value) {
   } else if constexpr (requires { value.fields(); }) {
     Json json = Json::object();
     for_each_field(value, [&](std::string_view name, const auto& member) {
-      const bool may_be_left_out = form == Form::result || requires { member.has_value(); }
-      || requires { member.empty(); };
-      if (!may_be_left_out || !is_blank(member)) json[std::string(name)] = nested(member);
+      constexpr bool is_optional = requires { member.has_value(); };
+      constexpr bool is_container = requires { member.empty(); };
+      if ((form == Form::result || is_optional || is_container) && is_blank(member)) return;
+      json[std::string(name)] = nested(member);
     });
     if constexpr (form == Form::result && requires { T::blanks; }) {
       static const Json blanks = Json::parse(T::blanks);

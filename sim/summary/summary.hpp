@@ -297,7 +297,7 @@ struct Check {
   std::string service;  ///< whose monitor made it; empty for a consistency model
   Verdict verdict{};    ///< Trials are invalid if any one was.
   Measured checked, violations;
-  Measured invalid, held;  ///< So many trials violated it, and this share did not.
+  Measured invalid, held;             ///< So many trials violated it, and this share did not.
   Measured unknown, valid_in_sample;  ///< So many trials had these verdicts.
   std::vector<Witness> witness;
   Names anomalies;          ///< What broke an isolation level, such as "G2-item".

@@ -259,10 +259,9 @@ void derive_rest(Parameters& parameters, Settlement& out) {
     out.problems.push_back({"gc_grace",
                             "tombstones are not modelled with siblings (use cassandra, or set "
                             "versions=last_writer_wins)"});
-  if (*parameters.sloppy || parameters.versions != Versions::last_writer_wins) {
+  if (*parameters.sloppy || parameters.versions != Versions::last_writer_wins)
     parameters.paxos_variant.reset();
-    out.ignores_conditions = true;
-  }
+  out.ignores_conditions = !parameters.paxos_variant;
   if (!parameters.handoff_after) parameters.handoff_after = parameters.timeout * 3 / 5;
 }
 
@@ -404,7 +403,6 @@ void note_contradictions(const Parameters& parameters, std::int64_t nodes, Settl
 void Quorum::settle(Parameters& parameters, const ServiceView& service, Settlement& out) {
   const auto nodes = static_cast<std::int64_t>(service.nodes.size());
   out.condition_test = Conduct::ConditionTest::by_paxos;
-  out.ignores_conditions = !parameters.paxos_variant;
   settle_replicas(parameters, service, out);
   const std::int64_t n = *parameters.replicas;
   const auto at_most_n = [&](const char* name, std::optional<NodeCount>& quorum) {

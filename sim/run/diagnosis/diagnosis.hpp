@@ -132,8 +132,8 @@ struct StaleSource {
   OwnerId keeper = no_owner;
   double share = 0;  ///< It gave this share of the stale reads.
   Kind kind = Kind::replica;
-  EndpointId node = no_endpoint;  ///< if one answered all of them
-  bool filled_stale = false;  ///< The replicas behind this cache gave stale reads too.
+  EndpointId node = no_endpoint;      ///< if one answered all of them
+  bool filled_stale = false;          ///< The replicas behind this cache gave stale reads too.
   bool missed_while_down = false;     ///< most missed a write from a time when their node was down
   bool missed_while_cut_off = false;  ///< or when a partition kept it from its leader
   bool during_backlog = false;        ///< most began while an apply backlog grew or then drained
