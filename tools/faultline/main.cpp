@@ -434,11 +434,29 @@ int parse_and_run(int argc, char** argv) {
   compare
       ->add_option("--under", options.under,
                    "compare under this condition too, such as crash=leader or regions=3,load=5k "
-                   "(repeatable); --out FILE.md or FILE.csv then writes the table")
+                   "(repeatable); --out FILE.md, .csv or .xml (JUnit) then writes the table")
       ->type_name("NAME=VALUE")
       ->group("Faults")
       ->allow_extra_args(false)
       ->excludes("--resilience");
+  const auto add_list = [&](const char* name, std::vector<std::string>& list, const char* help) {
+    return compare->add_option(name, list, help)
+        ->delimiter(',')
+        ->allow_extra_args(false)
+        ->excludes("--resilience");
+  };
+  add_list("--y", options.y,
+           "the rows of a study, such as p99,recovery_time; its --out folder gives them without "
+           "new runs")
+      ->type_name("METRIC");
+  add_list("--by", options.by, "split the rows of a study by region, endpoint or both")
+      ->type_name("region,endpoint");
+  run->add_option("--design", options.design, "run this design of a study's file")
+      ->type_name("NAME")
+      ->group("Faults");
+  run->add_option("--condition", options.condition, "run under this condition of a study's file")
+      ->type_name("NAME")
+      ->group("Faults");
   const std::string lesson_help =
       "print the table of the file's lesson; --lesson=SECTION chooses among several";
   run->add_flag("--lesson", lesson_help)->excludes("--trace-window", "--stream");

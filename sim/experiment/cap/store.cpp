@@ -78,9 +78,9 @@ void make_paths_absolute(Json& json, const Scenario& scenario) {
   }
 }
 
-constexpr std::array dropped_keys{"faults",  "changes",     "expect",  "sweep",      "guesses",
-                                  "overlay", "resamples",   "scale",   "resilience", "interval",
-                                  "warmup",  "description", "$schema", "designs",    "conditions"};
+constexpr std::array dropped_keys{
+    "faults",     "changes",  "expect", "sweep",       "guesses", "overlay", "resamples",  "scale",
+    "resilience", "interval", "warmup", "description", "$schema", "designs", "conditions", "rows"};
 constexpr std::array dropped_load_keys{"start",    "stop", "max_operations",
                                        "arrivals", "keys", "sessions"};
 

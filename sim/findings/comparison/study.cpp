@@ -7,64 +7,12 @@
 #include "sim/core/lists.hpp"
 #include "sim/core/plain_text.hpp"
 #include "sim/findings/comparison/comparison.hpp"
-#include "sim/findings/comparison/rows.hpp"
+#include "sim/findings/comparison/study_rows.hpp"
 #include "sim/findings/page_parts.hpp"
 #include "sim/findings/topics.hpp"
 
 namespace faultline::findings {
 namespace {
-
-/// Every fault has the same rows, so that its group can be read beside the others.
-std::vector<Row> fault_rows(const ComparedRuns& runs) {
-  std::vector<Row> rows;
-  const auto add = [&](const std::string& title, const std::string& metric, const std::string& unit,
-                       const std::function<Measured(const Summary&)>& value_of) {
-    Row row{.title = title, .metric = metric};
-    for (const ComparedRun& run : runs) {
-      const Measured value = value_of(run.summary);
-      Cell& cell =
-          row.cells.emplace_back(value.known() ? range_cell(value, unit) : Cell{"unknown"});
-      if (metric.ends_with("availability") ? value < 0.99 : value > 0) cell.tone = Tone::bad;
-    }
-    if (std::ranges::any_of(row.cells, &Measured::known, &Cell::value)) rows.push_back(row);
-  };
-  // Designs from different files may give their clients different names.
-  const bool has_one = !any_run(runs, [](const Summary& run) { return run.workloads.size() != 1; });
-  const auto own = [&](const Summary& run, const Workload& each) -> const Workload& {
-    return has_one ? run.workloads.front() : run.workloads[each.name];
-  };
-  for (const Workload& each : runs[0].summary.workloads) {
-    const std::string whose = scope_text(runs[0].summary, each.name, "all");
-    const auto worst = [&](const Summary& run) -> const Requests& {
-      return own(run, each).worst_phase();
-    };
-    add("availability" + whose, "availability", "fraction",
-        [&](const Summary& run) { return worst(run).availability; });
-    if (any_run(runs, [&](const Summary& run) {
-          return worst(run).least_served().availability < worst(run).availability - 0.05;
-        }))
-      add("  in the worst place", "regions.worst.availability", "fraction",
-          [&](const Summary& run) { return worst(run).least_served().availability; });
-    add("longest outage" + whose, "outage.longest", "duration", [&](const Summary& run) {
-      return own(run, each).name.empty() ? Measured() : run.longest_outage(own(run, each)).length;
-    });
-    if (any_run(runs, [&](const Summary& run) { return !run.workloads.contains(each.name); }))
-      continue;
-    if (const auto extent = extent_row(runs, each.name)) rows.push_back(*extent);
-  }
-  add("lost writes", "lost_writes", "none",
-      [](const Summary& run) { return run.total("lost_writes"); });
-  for (const Workload& each : runs[0].summary.workloads) {
-    add("stale reads" + scope_text(runs[0].summary, each.name, "all"), "stale_fraction", "fraction",
-        [&](const Summary& run) { return own(run, each).stalest_phase().stale_fraction; });
-  }
-  for (const Quantity& each : quantities_of_harms(runs)) {
-    if (each.is_harm &&
-        !is_one_of(each.id, {"availability", "outage.longest", "lost_writes", "stale_fraction"}))
-      rows.push_back(each.row());
-  }
-  return rows;
-}
 
 bool has_faults(const Summary& run) { return !run.faults.empty(); }
 
@@ -93,6 +41,38 @@ Row with_all_designs(const Row& row, const Names& designs, const StudiedConditio
     wide.cells.push_back(!is_missing ? *next++ : Cell{is_first ? "not run" : ""});
   }
   return wide;
+}
+
+void add_group(Table& table, const std::vector<Row>& rows, const Names& designs,
+               const StudiedCondition& condition) {
+  table.rows.push_back({condition.name});
+  const std::size_t first = table.rows.size();
+  for (const Row& row : rows) {
+    if (!row.cells.empty())
+      table.rows.push_back(with_all_designs(row, designs, condition, table.rows.size() == first));
+  }
+}
+
+std::vector<Row> chosen_rows(const ComparedRuns& runs, const Names& metrics,
+                             const RowChoice& choice) {
+  std::vector<Row> rows;
+  for (const std::string& each : metrics) {
+    rows.append_range(rows_of_metric(runs, each, choice.by));
+    if (each != "availability" || choice.is_made()) continue;
+    if (const auto place = worst_place_row(runs)) rows.push_back(*place);
+  }
+  return rows;
+}
+
+/// Says how a condition differs from what all conditions share. It is empty if it does not.
+std::string condition_text(const StudiedCondition& condition, const Names& shared) {
+  Names own = shared_phrases(condition.setups);
+  std::erase_if(own, [&](const std::string& each) {
+    return std::ranges::contains(shared, each) ||
+           std::ranges::contains(condition.setups[0].faults, each);
+  });
+  if (const std::string faults = faults_text(condition); !faults.empty()) own.push_back(faults);
+  return own.empty() ? "" : fmt::format("\"{}\": {}", condition.name, fmt::join(own, ", "));
 }
 
 /// The first finding has the worst harm of any design, and the others those of the other designs.
@@ -193,50 +173,64 @@ Quantities differences_in(const ComparedRuns& runs, const Quantities& usual, boo
 
 }  // namespace
 
-Page page_of_study(const Names& designs, const std::vector<StudiedCondition>& conditions) {
+Page page_of_study(const Names& designs, const std::vector<StudiedCondition>& conditions,
+                   const RowChoice& choice) {
   Page page;
   Table table{"study", "", designs};
-  ComparedRuns named;
-  for (const std::string& each : designs) named.push_back({each, {}});
-  Names faults;
-  bool has_brief_rows = false;
-  for (const StudiedCondition& condition : conditions) {
-    for (const auto& [design, why] : condition.missing)
-      table.notes.push_back(
-          fmt::format("{} was not run under \"{}\": {}.", design, condition.name, why));
-    if (condition.runs.empty()) continue;
-    const Comparison answer = compare_runs(condition.runs, condition.setups);
-    table.rows.push_back({condition.name});
-    const std::size_t first = table.rows.size();
-    const bool is_calm = !any_run(condition.runs, has_faults);
-    // A condition without a fault, or the only one, has the rows of a comparison.
-    const bool is_brief = !is_calm && conditions.size() > 1;
-    has_brief_rows |= is_brief;
-    for (const Row& row : is_brief ? fault_rows(condition.runs) : answer.table) {
-      if (!row.cells.empty())
-        table.rows.push_back(with_all_designs(row, designs, condition, table.rows.size() == first));
-    }
-    if (!is_calm)
-      faults.push_back(fmt::format("\"{}\": {}", condition.name, faults_text(condition)));
-    for (Finding each : findings_of_condition(condition)) {
-      each.is_detail |= is_calm && each.chart == "staleness";
-      page.findings.push_back(each);
-    }
-    if (!page.setup.phrases.empty() && !condition.options.empty()) continue;
-    page.setup.phrases = shared_phrases(condition.setups);
-    page.remarks = answer.conditions;
-  }
-  if (!faults.empty())
-    page.remarks.insert(page.remarks.begin(), fmt::format("{}.", fmt::join(faults, "; ")));
-  if (has_brief_rows)
-    table.notes.insert(table.notes.begin(),
-                       "Availability and stale reads are the worst of before, during and after "
-                       "the fault.");
   if (std::ranges::any_of(designs, [](const std::string& each) {
         return each.find_first_of(":+") != std::string::npos;
       }))
-    table.columns = short_names(named);
+    table.columns = short_names(collect(designs, [](const auto& each) {
+      return ComparedRun{each, {}};
+    }));
+  Table details{"comparison", "", table.columns};
+  std::vector<PageSetup> setups;
+  for (const StudiedCondition& each : conditions) setups.append_range(each.setups);
+  page.setup.phrases = shared_phrases(setups);
+  const Names metrics = choice.y.empty() ? usual_metrics(conditions) : choice.y;
+  const bool is_comparison = conditions.size() == 1 && !choice.is_made();
+  Names texts;
+  Names not_run;
+  for (const StudiedCondition& condition : conditions) {
+    for (const auto& [design, why] : condition.missing)
+      not_run.push_back(
+          fmt::format("{} was not run under \"{}\": {}.", design, condition.name, why));
+    if (condition.runs.empty()) continue;
+    const Comparison answer = compare_runs(condition.runs, condition.setups);
+    std::vector<Row> rows =
+        is_comparison ? answer.table : chosen_rows(condition.runs, metrics, choice);
+    if (table.rows.empty()) {
+      page.remarks = answer.conditions;
+      if (!is_comparison && choice.y.empty())
+        rows.append_range(rows_of_metric(condition.runs, "cost.monthly", {}));
+    }
+    add_group(table, rows, designs, condition);
+    if (!is_comparison) add_group(details, answer.table, designs, condition);
+    texts.push_back(condition_text(condition, page.setup.phrases));
+    for (Finding each : findings_of_condition(condition)) {
+      each.is_detail |= !any_run(condition.runs, has_faults) && each.chart == "staleness";
+      page.findings.push_back(each);
+    }
+  }
+  std::erase(texts, "");
+  if (!texts.empty())
+    page.remarks.insert(page.remarks.begin(), fmt::format("{}.", fmt::join(texts, "; ")));
+  page.remarks.insert_range(page.remarks.begin(), not_run);
+  if (!is_comparison &&
+      std::ranges::any_of(setups, [](const auto& each) { return !each.faults.empty(); }))
+    table.notes.emplace_back(
+        "Availability and stale reads are the worst of before, during and after the fault. Latency "
+        "is that of the phase with the worst availability.");
   page.tables = {table};
+  if (!is_comparison) page.details = {details};
+  add_objectives(page, designs, conditions);
+  for (Table& each : page.tables) {
+    const auto has_mark = [](const Row& row) {
+      return std::ranges::any_of(row.cells, &Cell::understated);
+    };
+    if (std::ranges::any_of(each.rows, has_mark))
+      each.notes.push_back(wording::sentence(failures_note));
+  }
   return page;
 }
 

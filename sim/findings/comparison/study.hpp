@@ -10,6 +10,34 @@
 
 namespace faultline::findings {
 
+/// How one cell of a study stands to one expectation.
+struct Objective {
+  std::string title, bound;
+  std::string unit;
+  Measured below, above;
+  Measured value, low, high;  ///< Trials have a confidence interval.
+  std::string verdict;        ///< A check has this instead of a value.
+  Measured met;               ///< This share of the trials met it.
+  std::string why;            ///< It says why a value is missing, or proves nothing.
+  bool understated = false;
+  FAULTLINE_FIELDS(title, bound, unit, below, above, value, low, high, verdict, met, why,
+                   understated)
+
+  std::pair<std::string, std::string> name() const { return {title, bound}; }
+  bool is_met() const { return met == 1; }
+  bool is_unclear() const {
+    return (met > 0 && met < 1) || (low < below && below < high) || (low < above && above < high);
+  }
+};
+
+/// The rows that the user chose with --y and --by, or in the file.
+struct RowChoice {
+  Names y, by;
+  FAULTLINE_FIELDS(y, by)
+
+  bool is_made() const { return !y.empty() || !by.empty(); }
+};
+
 struct StudiedCondition {
   std::string name;
   ComparedRuns runs{};  ///< They have the names of their designs.
@@ -17,10 +45,13 @@ struct StudiedCondition {
   std::string options{};                  ///< They reproduce it.
   summary::Keyed<std::string> missing{};  ///< It says why each other design has no run.
   std::string when{};                     ///< It begins a sentence: "When the leader crashed".
+  summary::Keyed<std::vector<Objective>> objectives{};  ///< Each design has its own.
 };
 
-/// Its one table has a column for each design, and a group of rows for each condition.
-Page page_of_study(const Names& designs, const std::vector<StudiedCondition>& conditions);
+/// Each table has a column for each design, and a group of rows for each condition. The last is
+/// "study", after any objectives. The details have the rows of a comparison for each condition.
+Page page_of_study(const Names& designs, const std::vector<StudiedCondition>& conditions,
+                   const RowChoice& choice);
 
 /// Whether what happened to the clients of some run differs clearly from what happened to others.
 bool differ_in_harm(const ComparedRuns& runs);

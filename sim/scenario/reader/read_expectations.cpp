@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "sim/core/lists.hpp"
 #include "sim/scenario/prices/pricing.hpp"
 #include "sim/scenario/reader/reading.hpp"
 #include "sim/scenario/schema/metric_names.hpp"
@@ -261,6 +262,26 @@ class ExpectationReader {
   std::vector<std::string> subjects_;
 };
 
+/// An expectation that names conditions is read in the cells of those conditions, without the
+/// names.
+void check_conditions(Reading& reading, ObjectReader& root, const Located& expectation) {
+  const Located names{&expectation.value->at("conditions"),
+                      pointer_to(expectation.pointer, "conditions")};
+  std::vector<std::string> known{"normal"};
+  if (const auto all = root.take("conditions"); all && all->value->is_object()) {
+    for (const auto& each : all->value->items()) add_once(known, each.key());
+  } else {
+    return reading.problem(names.pointer, "the file has no \"conditions\" (remove this list)");
+  }
+  if (!reading.is_list(names, "a list of conditions")) return;
+  if (names.value->empty()) reading.problem(names.pointer, "needs at least one condition");
+  for (std::size_t i = 0; i < names.value->size(); ++i) {
+    const std::string pointer = pointer_to(names.pointer, i);
+    if (const auto name = reading.text({&(*names.value)[i], pointer}))
+      check_known(reading, "condition", *name, known, pointer);
+  }
+}
+
 }  // namespace
 
 void read_expectations(Reading& reading, ObjectReader& root) {
@@ -272,8 +293,11 @@ void read_expectations(Reading& reading, ObjectReader& root) {
   for (std::size_t i = 0; i < at->value->size(); ++i) {
     const Located here{&(*at->value)[i], pointer_to(at->pointer, i)};
     if (!reading.is_object(here, "an expectation (as in {\"check\": \"linearizable\"})")) continue;
-    if (read_resilience_expectation(reading, here)) continue;
-    reading.scenario.expectations.push_back(reader.read(here));
+    if (here.value->contains("conditions")) {
+      check_conditions(reading, root, here);
+    } else if (!read_resilience_expectation(reading, here)) {
+      reading.scenario.expectations.push_back(reader.read(here));
+    }
   }
 }
 

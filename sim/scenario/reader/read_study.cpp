@@ -1,5 +1,5 @@
-// The "designs" and "conditions" of a study. Only their form is checked here: `faultline compare`
-// resolves their edits, and a single run ignores them.
+// The "designs", "conditions" and "rows" of a study. Only their form is checked here: `faultline
+// compare` resolves them, and a single run ignores them.
 #include <fmt/format.h>
 
 #include "sim/core/escape.hpp"
@@ -21,6 +21,16 @@ void read_study(Reading& reading, ObjectReader& root) {
         reading.problem(own.pointer, "needs a name of one line");
       reading.is_object(own, R"(an object of edits (as in {"db.nodes": 5}, or {} for none))");
     }
+  }
+  const auto at = root.take("rows");
+  if (!at || !reading.is_object(*at, R"(an object (as in {"y": ["p99"], "by": ["region"]}))"))
+    return;
+  ObjectReader rows(reading, *at);
+  for (const char* key : {"y", "by"}) {
+    const auto names = rows.take(key);
+    if (!names || !reading.is_list(*names, "a list of names")) continue;
+    for (std::size_t i = 0; i < names->value->size(); ++i)
+      reading.text({&(*names->value)[i], pointer_to(names->pointer, i)});
   }
 }
 

@@ -98,6 +98,10 @@ Json change_schema() {
   return schema;
 }
 
+Json list_of(Json item, const char* sentence) {
+  return {{"description", sentence}, {"type", "array"}, {"items", std::move(item)}};
+}
+
 Json expectation_schema() {
   const Json text = {{"type", "string"}};
   const Json bound = reference("amount");
@@ -108,6 +112,8 @@ Json expectation_schema() {
         {"check", described(text, "a consistency check, such as linearizable")},
         {"of", described(text, "the workload or service to measure")},
         {"phase", described(text, "phase of the run; default: all")},
+        {"conditions",
+         list_of(text, "the conditions of a study under which it is checked; default: all")},
         {"below", described(bound, "upper bound of the metric (exclusive)")},
         {"above", described(bound, "lower bound of the metric (exclusive)")},
         {"versions",
@@ -127,6 +133,14 @@ Json variants_schema(const std::string& sentence) {
                     {"maxProperties", max_variants},
                     {"additionalProperties", edits}},
                    sentence + ", by name; ignored by a single run");
+}
+
+Json rows_schema() {
+  const Json lists = {
+      {"y", list_of({{"type", "string"}}, "the metrics, as --y names them")},
+      {"by", list_of({{"enum", {"region", "endpoint"}}}, "what splits each metric")}};
+  return described({{"type", "object"}, {"properties", lists}, {"additionalProperties", false}},
+                   "the rows of a study; ignored by a single run");
 }
 
 Json sweep_schema() {
@@ -174,10 +188,6 @@ Json warmup_schema() {
   return {{"description", "initial period excluded from metrics; \"detect\" estimates it (MSER-5)"},
           {"anyOf", {reference("duration"), {{"const", "detect"}}}},
           {"default", "0s"}};
-}
-
-Json list_of(Json item, const char* sentence) {
-  return {{"description", sentence}, {"type", "array"}, {"items", std::move(item)}};
 }
 
 }  // namespace
@@ -231,6 +241,7 @@ Json schema_of(const Registry& registry) {
        {resilience_key, resilience_schema()},
        {"designs", variants_schema("the designs that `faultline compare` sets side by side")},
        {"conditions", variants_schema("the conditions under which it runs each design")},
+       {"rows", rows_schema()},
        {"sweep", sweep_schema()}},
       Json::array({"services", "workloads"})));
   schema["$defs"] = definitions();

@@ -147,10 +147,10 @@ class Study(ProgramCase):
             call("compare", file, "--out", "mine.md", status=2)
             self.assertEqual(Path("mine.md").read_text(), text)
 
-    def test_trials_give_ranges(self):
+    def test_trials_give_confidence_intervals(self):
         text = output("compare", "postgres", "--under", "crash=leader", "--load", "20/s",
                       "--trials", "4")
-        self.assertRegex(text, r"longest outage +2\d\.\d to [23]\d\.\d s")
+        self.assertRegex(text, r"longest outage +[23]\d(\.\d)? s ± \d")
 
     def interrupt(self):
         file = write("s.json", FILE | {"conditions": {"long": {"duration": "100h"}}})

@@ -40,7 +40,8 @@ class RunCommand {
     check_out(options, scenarios_, comparing);
     if (comparing || options.repeats() || options.has_short_screen()) warn_of_files(scenarios_);
     warn_of_resilience_expectations(scenarios_);
-    if (options.has_short_screen()) warn_of_unused_study(options.scenarios);
+    if (options.has_short_screen() && options.design.empty() && options.condition.empty())
+      warn_of_unused_study(options.scenarios);
   }
 
   int run() {
@@ -254,6 +255,7 @@ class RunCommand {
 
 int run_command(RunOptions options, bool comparing) {
   if (comparing && asks_for_study(options)) return study_command(options);
+  if (!options.design.empty() || !options.condition.empty()) choose_cell(options);
   if (comparing && options.scenarios.size() < 2) {
     options.quiet = true;
     read_all(options, false);  // A file that cannot be read may hold a study.

@@ -25,6 +25,8 @@ struct RunOptions {
   std::vector<std::string> compared;  ///< These scenarios share their load.
   std::vector<std::string> overrides;
   std::vector<std::string> under;  ///< Each is a condition of a study.
+  std::vector<std::string> y, by;  ///< They choose the rows of a study.
+  std::string design, condition;   ///< They choose one cell of a study.
   std::optional<std::uint64_t> seed;
   std::string out;
   std::vector<std::string> typed;  ///< All words after the name of the program.

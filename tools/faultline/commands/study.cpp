@@ -15,16 +15,19 @@
 #include "sim/experiment/refuse.hpp"
 #include "sim/experiment/trials/pilots.hpp"
 #include "sim/findings/comparison/products.hpp"
+#include "sim/findings/comparison/study_rows.hpp"
 #include "sim/findings/page_parts.hpp"
 #include "sim/run/result/manifest.hpp"
 #include "sim/run/result/result.hpp"
 #include "sim/run/result/write.hpp"
+#include "sim/scenario/schema/metric_ref.hpp"
 #include "sim/summary/look_up.hpp"
 #include "sim/summary/read.hpp"
 
 #include "tools/faultline/chains/parts.hpp"
 #include "tools/faultline/commands/answer_file.hpp"
 #include "tools/faultline/commands/compare.hpp"
+#include "tools/faultline/commands/study_cells.hpp"
 #include "tools/faultline/commands/trials.hpp"
 #include "tools/faultline/screens/answer.hpp"
 #include "tools/faultline/screens/page_screen.hpp"
@@ -78,7 +81,9 @@ class StudyRunner {
   void run_once(const std::string& label) {
     const auto simulate = [&](std::size_t i) {
       WatchedRun watched(scenarios[i]);
-      return analyse(watched.simulate(), nullptr, !scenarios[i].expectations.empty()).result;
+      Json result = analyse(watched.simulate(), nullptr, !scenarios[i].expectations.empty()).result;
+      result["engine"].erase("wall_seconds");
+      return result;
     };
     const auto all = run_batch(scenarios.size(), static_cast<std::size_t>(options_.jobs), label,
                                simulate, console());
@@ -122,13 +127,17 @@ class StudyRunner {
     condition.missing.erase(design);
     condition.setups.push_back(cells_[row][column].setup);
     condition.runs.push_back({design, summary::read_summary(result)});
+    condition.objectives[design] = objectives_of(scenarios[i], result);
     cells.push_back({{"design", design},
                      {"condition", condition.name},
-                     {"command", cells_[row][column].command},
+                     {"command", cells_[row][column].command()},
                      {"setup", condition.setups.back().phrases},
                      {"timeline", summary::json_of(findings::timeline_of(
                                       condition.runs.back().summary, design))},
-                     {"trends", member_at(result, {"trends"})}});
+                     {"trends", member_at(result, {"trends"})},
+                     {"page_setup", summary::json_of(condition.setups.back())},
+                     {"objectives", summary::json_of(condition.objectives[design])},
+                     {"result", result}});
   }
 
   const RunOptions& options_;
@@ -161,10 +170,12 @@ void check_study_out(const RunOptions& options, const std::vector<Scenario>& sce
 
 /// Returns the line that says where the result is.
 std::string write_study(const RunOptions& options, const findings::Page& page,
+                        const std::vector<findings::StudiedCondition>& conditions,
                         const Json& document) {
   const auto content = [&](const std::string& file) -> FileContent {
-    const std::string text =
-        file.ends_with(".md") ? study_markdown(page) : study_csv(page, document["designs"]);
+    const std::string text = file.ends_with(".md")    ? study_markdown(page)
+                             : file.ends_with(".csv") ? study_csv(page, document["designs"])
+                                                      : study_junit(conditions);
     return [text](std::ostream& out) { out << text; };
   };
   // An interrupted study never replaces an earlier one.
@@ -173,7 +184,7 @@ std::string write_study(const RunOptions& options, const findings::Page& page,
     if (interrupted() && !regular_file_at(out).empty())
       return fmt::format("{} is unchanged, since the study was interrupted.\n", out);
     write_file(out, content(out));
-    if (out.ends_with(".csv")) list_output(out, console());
+    if (!out.ends_with(".md")) list_output(out, console());
     return fmt::format("table {}\n", out);
   }
   if (interrupted() && !regular_file_at(out + "/study.json").empty())
@@ -182,6 +193,109 @@ std::string write_study(const RunOptions& options, const findings::Page& page,
   for (const char* file : {"study.md", "study.csv"})
     try_to_write([&] { Manifest(out).write(file, content(file), "study.json"); }, console());
   return write_answer("study", document, out, !options.no_report);
+}
+
+bool is_stored_study(const RunOptions& options) {
+  return options.scenarios.size() == 1 &&
+         !regular_file_at(options.scenarios[0] + "/study.json").empty();
+}
+
+/// The options replace the choice that a file has made.
+findings::RowChoice rows_of(const RunOptions& options, findings::RowChoice rows) {
+  if (!options.y.empty() || !options.by.empty()) rows = {options.y, options.by};
+  for (const std::string& each : rows.by) {
+    if (!is_one_of(each, {"region", "endpoint"}))
+      refuse("--by " + each, "splits no row (use region or endpoint)");
+  }
+  return rows;
+}
+
+/// Refuses a metric that no scenario has.
+void check_metrics(const summary::Names& metrics, const std::vector<Scenario>& scenarios) {
+  for (const std::string& each : metrics) {
+    const std::size_t of_at = std::min(each.find(" of "), each.size());
+    const auto has_it = [&](const Scenario& scenario) {
+      return !find_metric(scenario, each.substr(0, of_at),
+                          each.substr(std::min(of_at + 4, each.size())))
+                  .empty() &&
+             (scenario.pricing || !expand_metric_alias(each).starts_with("cost."));
+    };
+    try {
+      if (std::ranges::none_of(scenarios, has_it)) parse_metric(each, scenarios.front());
+    } catch (const BadValue& error) {
+      refuse("--y " + each, error.what());
+    }
+  }
+}
+
+void check_junit(const RunOptions& options, bool has_objectives) {
+  if (options.out.ends_with(".xml") && !has_objectives)
+    refuse("--out " + options.out, "JUnit needs objectives (add \"expect\" to the scenario file)");
+}
+
+/// Prints and writes a study. `document` has its designs, conditions and cells.
+int present_study(const RunOptions& options,
+                  const std::vector<findings::StudiedCondition>& conditions,
+                  const findings::RowChoice& rows, Json document) {
+  findings::Page page = findings::page_of_study(document["designs"], conditions, rows);
+  page.setup.command = command_text(options.typed);
+  document.erase("findings");
+  document.erase("finding_fields");
+  add_findings(document, page.findings);
+  document.update({{"notes", page.remarks},
+                   {"rows", summary::json_of(rows)},
+                   {"pages", {summary::json_of(page)}}});
+  for (const findings::Finding& each : page.findings)
+    document["pages"][0]["findings"].push_back(each.text());
+  if (options.json) {
+    print_json(document);
+  } else {
+    findings::Page shown = page;
+    for (findings::Finding& each : shown.findings) each.is_detail &= !options.verbose;
+    if (options.verbose) {
+      shown.tables.append_range(page.details);
+    } else if (!rows.is_made()) {
+      shown.tables.resize(1);
+    }
+    if (!page.title.empty())
+      fmt::print("{}\n", terminal::paragraph(std::exchange(shown.title, ""), ""));
+    fmt::print("{}", page_text(shown));
+    for (const Json& each : options.verbose ? document["cells"] : Json::array())
+      fmt::print("{}\n", string_at(each, {"command"}));
+    if (!options.verbose)
+      fmt::print(
+          "{}",
+          more_line("causes and commands, --y for other rows, --out FILE.md for a document."));
+  }
+  std::cout.flush();
+  if (!options.out.empty()) {
+    const std::string place = write_study(options, page, conditions, document);
+    if (!options.json) fmt::print("{}", place);
+  }
+  return document["unmet"].empty() ? exit_ok : exit_unmet;
+}
+
+/// Shows a stored study again, perhaps with other rows.
+int reopen_study(const RunOptions& options) {
+  const std::string file = options.scenarios[0] + "/study.json";
+  if (!options.overrides.empty() || !options.under.empty() || options.repeats() || options.seed)
+    refuse(options.scenarios[0],
+           "is a finished study (name its scenario file to run it differently)");
+  Json document = json_of_file(file);
+  const auto conditions = stored_conditions(document, file);
+  const auto rows =
+      rows_of(options, summary::read_record<findings::RowChoice>(member_at(document, {"rows"})));
+  for (const std::string& metric : rows.y) {
+    if (std::ranges::all_of(conditions, [&](const auto& each) {
+          return findings::rows_of_metric(each.runs, metric, {}).empty();
+        }))
+      refuse("--y " + metric, "no cell of this study has such a metric");
+  }
+  check_junit(options, std::ranges::any_of(document["cells"], [](const Json& each) {
+                return !member_at(each, {"objectives"}).empty();
+              }));
+  check_study_out(options, {});
+  return present_study(options, conditions, rows, std::move(document));
 }
 
 /// The typed faults and the length that was chosen for them give way to each condition's own.
@@ -303,11 +417,13 @@ std::vector<findings::StudiedCondition> try_conditions(
 }  // namespace
 
 bool writes_table(const RunOptions& options) {
-  return options.out.ends_with(".md") || options.out.ends_with(".csv");
+  return options.out.ends_with(".md") || options.out.ends_with(".csv") ||
+         options.out.ends_with(".xml");
 }
 
 bool asks_for_study(const RunOptions& options) {
-  return !options.under.empty() || writes_table(options) ||
+  return !options.under.empty() || !options.y.empty() || !options.by.empty() ||
+         writes_table(options) || is_stored_study(options) ||
          std::ranges::any_of(options.scenarios, what_if::holds_study);
 }
 
@@ -317,10 +433,27 @@ void warn_of_unused_study(const std::vector<std::string>& words) {
         "this runs the scenario without its designs and conditions (use faultline compare)");
 }
 
+void choose_cell(RunOptions& options) {
+  if (options.scenarios.size() != 1 || !what_if::holds_study(options.scenarios[0]))
+    refuse(options.design.empty() ? "--condition" : "--design",
+           "needs one file that has designs or conditions");
+  const what_if::Cell cell =
+      what_if::cell_named(what_if::study_of(options.scenarios, options.overrides, {}, options.seed),
+                          options.design, options.condition);
+  options.scenarios = {cell.word};
+  options.overrides = cell.edits;
+}
+
 int study_command(const RunOptions& options) {
+  if (is_stored_study(options)) return reopen_study(options);
   const what_if::Study study =
       what_if::study_of(options.scenarios, options.overrides, options.under, options.seed);
+  const findings::RowChoice rows = rows_of(options, study.rows);
   StudyRunner runner(options, study, what_if::checked_cells(study, /*has_commands=*/true));
+  check_metrics(rows.y, runner.scenarios);
+  check_junit(options, !std::ranges::all_of(runner.scenarios, [](const Scenario& each) {
+                return each.expectations.empty();
+              }));
   check_trial_options(options, runner.scenarios);
   check_study_out(options, runner.scenarios);
   warn_of_files(runner.scenarios);
@@ -328,35 +461,17 @@ int study_command(const RunOptions& options) {
   runner.run("the study");
   if (runner.cells.empty()) return interrupted() ? exit_interrupted : runner.status;
 
-  const summary::Names designs = collect(study.designs, &what_if::Variant::name);
-  findings::Page page = findings::page_of_study(designs, runner.conditions);
-  page.setup.command = command_text(options.typed);
-  Json document = answer_document(runner.scenarios.front(), page.findings, page.remarks);
+  Json document = answer_document(runner.scenarios.front(), {}, {});
   document.erase("scenario");
-  document.update({{"designs", designs},
+  document.update({{"designs", collect(study.designs, &what_if::Variant::name)},
                    {"conditions", collect(study.conditions, &what_if::Variant::name)},
-                   {"cells", runner.cells},
-                   {"unmet", runner.unmet},
-                   {"pages", {summary::json_of(page)}}});
-  for (const findings::Finding& each : page.findings)
-    document["pages"][0]["findings"].push_back(each.text());
-  findings::Page shown = page;
-  for (findings::Finding& each : shown.findings) each.is_detail &= !options.verbose;
-  if (options.json) {
-    print_json(document);
-  } else {
-    fmt::print("{}{}", page_text(shown), unmet_lines(runner.unmet));
-    for (const Json& each : options.verbose ? runner.cells : Json::array())
-      fmt::print("{}\n", string_at(each, {"command"}));
-    if (!options.verbose)
-      fmt::print("{}", more_line("causes and commands, --out FILE.md for a document."));
+                   {"unmet", runner.unmet}});
+  document["cells"] = std::move(runner.cells);
+  for (const findings::StudiedCondition& each : runner.conditions) {
+    if (!each.missing.empty()) document["not_run"][each.name] = summary::json_of(each.missing);
   }
-  std::cout.flush();
-  if (!options.out.empty()) {
-    const std::string place = write_study(options, page, document);
-    if (!options.json) fmt::print("{}", place);
-  }
-  return std::max<int>(runner.status, runner.unmet.empty() ? exit_ok : exit_unmet);
+  return std::max(runner.status,
+                  present_study(options, runner.conditions, rows, std::move(document)));
 }
 
 std::vector<findings::StudiedCondition> conditions_of_products(

@@ -9,13 +9,15 @@
 
 namespace faultline {
 
-/// Whether the options give conditions, name a file that has a study, or ask for a table as a file.
+/// Whether the options give conditions or rows, name a study, or ask for a table as a file.
 bool asks_for_study(const RunOptions& options);
-/// Whether --out names a file of Markdown or CSV, and not a folder.
+/// Whether --out names a file of Markdown, CSV or JUnit, and not a folder.
 bool writes_table(const RunOptions& options);
 /// For the commands that take the scenario of a study's file as it is.
 void warn_of_unused_study(const std::vector<std::string>& words);
 int study_command(const RunOptions& options);
+/// Replaces the scenario and its edits with those of the cell that --design and --condition name.
+void choose_cell(RunOptions& options);
 
 /// Returns the usual conditions with their runs, if the runs of these options are of different
 /// products and no fault or pattern was asked for.

@@ -1,9 +1,14 @@
 #include "tools/faultline/screens/table_files.hpp"
 
+#include <set>
+#include <sstream>
+
+#include <boost/property_tree/xml_parser.hpp>
 #include <fmt/ranges.h>
 
 #include "sim/core/escape.hpp"
 #include "sim/core/lists.hpp"
+#include "sim/findings/comparison/study_rows.hpp"
 #include "sim/run/result/digest.hpp"
 
 namespace faultline {
@@ -26,6 +31,11 @@ std::string markdown_row(const std::string& title, const summary::Names& cells) 
   return fmt::format("| {} | {} |\n", title, fmt::join(collect(cells, markdown_text), " | "));
 }
 
+std::string markdown_paragraph(const summary::Names& sentences) {
+  if (sentences.empty()) return "";
+  return fmt::format("\n{}\n", markdown_text(fmt::format("{}", fmt::join(sentences, " "))));
+}
+
 std::string with_markdown_mark(const std::string& text) {
   return fmt::format("<!-- Written by faultline compare, {}. -->\n{}", digest_of(text), text);
 }
@@ -37,20 +47,21 @@ bool is_unedited_markdown(const std::string& text) {
 }
 
 std::string study_markdown(const findings::Page& page) {
-  const findings::Table& table = page.tables.front();
-  const std::size_t columns = table.columns.size();
-  std::string text = fmt::format(
-      "\nSet-up: {}.\n\n", markdown_text(fmt::format("{}", fmt::join(page.setup.phrases, ", "))));
-  text += markdown_row("", table.columns) + markdown_row("---", summary::Names(columns, "---:"));
-  for (const findings::Row& row : table.rows) {
-    text += row.cells.empty()
-                ? markdown_row("**" + markdown_text(row.title) + "**", summary::Names(columns))
-                : markdown_row(markdown_text(row.title), collect(row.cells, &findings::Cell::text));
+  std::string text = page.title.empty() ? "" : fmt::format("\n**{}**\n", markdown_text(page.title));
+  text += markdown_paragraph({fmt::format("Set-up: {}.", fmt::join(page.setup.phrases, ", "))});
+  for (const findings::Table& table : page.tables) {
+    const std::size_t columns = table.columns.size();
+    text += "\n" + markdown_row("", table.columns) +
+            markdown_row("---", summary::Names(columns, "---:"));
+    for (const findings::Row& row : table.rows) {
+      text +=
+          row.cells.empty()
+              ? markdown_row("**" + markdown_text(row.title) + "**", summary::Names(columns))
+              : markdown_row(markdown_text(row.title), collect(row.cells, &findings::Cell::text));
+    }
+    text += markdown_paragraph(table.notes);
   }
-  for (const summary::Names* sentences : {&table.notes, &page.remarks}) {
-    if (!sentences->empty())
-      text += fmt::format("\n{}\n", markdown_text(fmt::format("{}", fmt::join(*sentences, " "))));
-  }
+  text += markdown_paragraph(page.remarks);
   if (!page.findings.empty()) text += "\n";
   for (const findings::Finding& each : page.findings)
     text += fmt::format("- {}\n", markdown_text(each.text()));
@@ -62,23 +73,62 @@ std::string study_csv(const findings::Page& page, const summary::Names& designs)
       fmt::format("condition,metric,unit,{}\n", fmt::join(collect(designs, csv_field), ","));
   std::string condition;
   std::string above;
-  for (const findings::Row& row : page.tables.front().rows) {
-    if (row.cells.empty()) {
-      condition = row.title;
-      continue;
+  std::set<std::pair<std::string, std::string>> written;
+  findings::Tables tables(page.tables.rbegin(), page.tables.rend());
+  tables.append_range(page.details);
+  for (const findings::Table& table : tables) {
+    for (const findings::Row& row : table.rows) {
+      if (row.cells.empty()) {
+        condition = row.title;
+        continue;
+      }
+      // An indented row continues the title above it, and the bound continues that of an objective.
+      const bool is_indented = row.title.starts_with(' ');
+      if (!is_indented) above = row.title;
+      const auto cells = std::span(row.cells).last(designs.size());
+      if (cells.size() < row.cells.size()) above += ": " + row.cells[0].text;
+      summary::Names fields{condition, is_indented ? above + row.title.substr(1) : above, ""};
+      if (!written.emplace(fields[0], fields[1]).second) continue;
+      for (const findings::Cell& cell : cells) {
+        const bool is_number = !cell.unit.empty() && std::isfinite(cell.value);
+        if (is_number) fields[2] = cell.unit;
+        fields.push_back(is_number ? fmt::format("{:.6g}", cell.value) : cell.text);
+      }
+      text += fmt::format("{}\n", fmt::join(collect(fields, csv_field), ","));
     }
-    // An indented row continues the title above it.
-    const bool is_indented = row.title.starts_with(' ');
-    if (!is_indented) above = row.title;
-    summary::Names fields{condition, is_indented ? above + row.title.substr(1) : above, ""};
-    for (const findings::Cell& cell : row.cells) {
-      const bool is_number = !cell.unit.empty() && std::isfinite(cell.value);
-      if (is_number) fields[2] = cell.unit;
-      fields.push_back(is_number ? fmt::format("{:.6g}", cell.value) : cell.text);
-    }
-    text += fmt::format("{}\n", fmt::join(collect(fields, csv_field), ","));
   }
   return text;
+}
+
+std::string study_junit(const std::vector<findings::StudiedCondition>& conditions) {
+  boost::property_tree::ptree root;
+  for (const findings::StudiedCondition& condition : conditions) {
+    boost::property_tree::ptree& suite = root.add("testsuites.testsuite", "");
+    suite.put("<xmlattr>.name", condition.name);
+    const auto add_test = [&](const std::string& design, const std::string& name) -> auto& {
+      boost::property_tree::ptree& test = suite.add("testcase", "");
+      test.put("<xmlattr>.classname", design);
+      test.put("<xmlattr>.name", condition.name + ": " + name);
+      return test;
+    };
+    std::size_t failures = 0;
+    for (const summary::ComparedRun& run : condition.runs) {
+      for (const findings::Objective& each : condition.objectives(run.name)) {
+        auto& test = add_test(run.name, each.title + " " + each.bound);
+        if (each.is_met()) continue;
+        ++failures;
+        test.put("failure.<xmlattr>.message",
+                 each.why.empty() ? findings::objective_cell(each).text : each.why);
+      }
+    }
+    for (const auto& [design, why] : condition.missing)
+      add_test(design, "not run").put("skipped.<xmlattr>.message", why);
+    suite.put("<xmlattr>.tests", suite.count("testcase"));
+    suite.put("<xmlattr>.failures", failures);
+  }
+  std::ostringstream text;
+  write_xml(text, root, boost::property_tree::xml_writer_make_settings<std::string>(' ', 2));
+  return text.str();
 }
 
 }  // namespace faultline

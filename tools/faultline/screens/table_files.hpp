@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "sim/findings/page.hpp"
+#include "sim/findings/comparison/study.hpp"
 
 namespace faultline {
 
@@ -13,5 +13,7 @@ bool is_unedited_markdown(const std::string& text);
 std::string study_markdown(const findings::Page& page);
 /// Cells are numbers in base units, or else words.
 std::string study_csv(const findings::Page& page, const summary::Names& designs);
+/// Each condition is a suite, with a test for each design and objective.
+std::string study_junit(const std::vector<findings::StudiedCondition>& conditions);
 
 }  // namespace faultline

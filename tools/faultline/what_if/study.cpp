@@ -7,6 +7,7 @@
 #include <fmt/ranges.h>
 
 #include "models/catalog.hpp"
+#include "sim/core/lists.hpp"
 #include "sim/experiment/jobs/command.hpp"
 #include "sim/experiment/refuse.hpp"
 #include "sim/scenario/json/overlay.hpp"
@@ -29,7 +30,7 @@ std::vector<Variant> variants_in(const Json& entries, const std::string& word) {
     for (const auto& [setting, value] : edits.items()) {
       for (const Json& each :
            value.is_array() && is_incident(setting) ? value : Json::array({value}))
-        own.edits.push_back(fmt::format("{}={}", setting,
+        own.edits.push_back(fmt::format("{}={}", setting == "expect" ? "/expect" : setting,
                                         each.is_string() ? each.get<std::string>() : each.dump()));
     }
   }
@@ -54,6 +55,20 @@ Variant condition_named(const std::string& text) {
     refuse("--under " + text, "is no condition (write NAME=VALUE, as in --under crash=leader)");
   for (std::string& each : edits) each.erase(each.find_last_not_of(", ") + 1);
   return {fmt::format("{}", fmt::join(edits, ", ")), edits};
+}
+
+/// Returns the edit that leaves a design with the expectations for this condition, if any names
+/// one.
+Edits expectations_under(const Variant& design, const Variant& condition) {
+  Json own = Json::array();
+  for (Json each : design.expect) {
+    const Json names = member_at(each, {"conditions"});
+    each.erase("conditions");
+    if (names.is_null() || std::ranges::contains(names, Json(condition.name)) ||
+        (condition.is_plain() && std::ranges::contains(names, Json("normal"))))
+      own.push_back(std::move(each));
+  }
+  return design.expect.is_null() || own == design.expect ? Edits() : Edits{"/expect=" + own.dump()};
 }
 
 /// Adds the edits that turn `from` into `to`, which are both at `pointer`.
@@ -89,6 +104,16 @@ Edits borrowed_edits(const Question& question) {
 
 }  // namespace
 
+bool Variant::is_plain() const {
+  return std::ranges::all_of(edits,
+                             [](const auto& each) { return name_of_edit(each) == "/expect"; });
+}
+
+std::string Cell::command() const {
+  return fmt::format("faultline run {}{}{}", shell_word(word), edits.empty() ? "" : " ",
+                     options_text(edits));
+}
+
 bool is_incident(const std::string& edit) {
   const Shorthand* const shorthand = find_shorthand(name_of_edit(edit));
   return shorthand != nullptr && shorthand->layer == Layer::incident;
@@ -98,7 +123,8 @@ bool holds_study(const std::string& word) {
   if (!names_file(word) || !std::filesystem::is_regular_file(word)) return false;
   try {
     const Document file = read_scenario_file(word);
-    return file.root().contains("designs") || file.root().contains("conditions");
+    return file.root().contains("designs") || file.root().contains("conditions") ||
+           file.root().contains("rows");
   } catch (const BadInput&) {
     return false;  // Whoever reads it as a scenario reports that, together with the other files.
   }
@@ -109,10 +135,14 @@ Study study_of(const std::vector<std::string>& words, const Edits& shared,
   Study study{{}, {}, shared, seed};
   for (const std::string& word : words) {
     std::vector<Variant> own;
+    Json expect;
     if (holds_study(word)) {
       const Document file = read_scenario_file(word);
       read_stored_scenario(file, registry(), folder_of_scenario(word));
       own = variants_in(member_at(file.root(), {"designs"}), word);
+      expect = member_at(file.root(), {"expect"});
+      if (!study.rows.is_made())
+        study.rows = summary::read_record<findings::RowChoice>(member_at(file.root(), {"rows"}));
       for (const Variant& each : variants_in(member_at(file.root(), {"conditions"}), "")) {
         const auto same = std::ranges::find(study.conditions, each.name, &Variant::name);
         if (same == study.conditions.end() || same->edits != each.edits)
@@ -121,6 +151,7 @@ Study study_of(const std::vector<std::string>& words, const Edits& shared,
     }
     const bool has_own_stem = std::ranges::count(words, stem_of(word), stem_of) == 1;
     if (own.empty()) own = {{names_file(word) && has_own_stem ? stem_of(word) : word, {}, word}};
+    for (Variant& each : own) each.expect = expect;
     study.designs.insert(study.designs.end(), own.begin(), own.end());
   }
   for (const std::string& each : under) study.conditions.push_back(condition_named(each));
@@ -133,7 +164,7 @@ Study study_of(const std::vector<std::string>& words, const Edits& shared,
         refuse(each.name, fmt::format("is the name of two {} (remove or rename one)", noun));
     }
   }
-  if (std::ranges::none_of(study.conditions, &Edits::empty, &Variant::edits)) {
+  if (std::ranges::none_of(study.conditions, &Variant::is_plain)) {
     const bool is_taken = std::ranges::count(study.conditions, "normal", &Variant::name) > 0;
     study.conditions.insert(
         study.conditions.begin(),
@@ -150,7 +181,9 @@ std::vector<Cell> cells_of(const Study& study, const Variant& condition, bool ha
   for (const Variant& each : study.designs) words.push_back(each.word);
   double timer = 0;
   for (std::size_t i = 0; i < cells.size(); ++i) {
-    const Edits edits = merged(merged(study.shared, study.designs[i].edits), condition.edits);
+    Edits edits = expectations_under(study.designs[i], condition);
+    for (const Edits* later : {&study.shared, &study.designs[i].edits, &condition.edits})
+      edits = merged(edits, *later);
     try {
       timer = std::max(timer, questions[i].emplace(words[i], edits, words).timer());
       if (questions.front()) questions[i]->warn_of_unused_seed(*questions.front());
@@ -176,8 +209,8 @@ std::vector<Cell> cells_of(const Study& study, const Variant& condition, bool ha
       Edits pinned = question->pinned_overrides();
       pinned.insert(pinned.end(), shared.begin(), shared.end());
       if (pins_seed) pinned.push_back(fmt::format("/seed={}", *seed));
-      cells[i].command = fmt::format("faultline run {}{}{}", shell_word(question->word()),
-                                     pinned.empty() ? "" : " ", options_text(pinned));
+      cells[i].word = question->word();
+      cells[i].edits = std::move(pinned);
     } catch (const BadInput& error) {
       cells[i].problems = error.problems();
     }
@@ -195,7 +228,7 @@ std::vector<std::vector<Cell>> checked_cells(const Study& study, bool has_comman
       const Variant& condition = study.conditions[row];
       const bool fits_some =
           std::ranges::any_of(all[row], [](const Cell& each) { return each.problems.empty(); });
-      if (condition.edits.empty() != of_designs || (!of_designs && fits_some)) continue;
+      if (condition.is_plain() != of_designs || (!of_designs && fits_some)) continue;
       for (std::size_t i = 0; i < (of_designs ? all[row].size() : 1); ++i) {
         for (Problem each : all[row][i].problems) {
           each.message += fmt::format(R"(, in the design "{}" under the condition "{}")",
@@ -208,6 +241,25 @@ std::vector<std::vector<Cell>> checked_cells(const Study& study, bool has_comman
     if (!problems.empty()) throw BadInput(std::move(problems));
   }
   return all;
+}
+
+Cell cell_named(const Study& study, const std::string& design, const std::string& condition) {
+  const auto find = [](const std::vector<Variant>& all, const char* option,
+                       const std::string& name) {
+    const auto found = std::ranges::find(all, name, &Variant::name);
+    if (found == all.end())
+      refuse(option, fmt::format("needs a name from the file ({})",
+                                 fmt::join(collect(all, &Variant::name), ", ")));
+    return found;
+  };
+  const auto column = design.empty() && study.designs.size() == 1
+                          ? study.designs.begin()
+                          : find(study.designs, "--design", design);
+  const auto row = condition.empty() ? std::ranges::find_if(study.conditions, &Variant::is_plain)
+                                     : find(study.conditions, "--condition", condition);
+  Cell cell = cells_of(study, *row, true)[static_cast<std::size_t>(column - study.designs.begin())];
+  if (!cell.problems.empty()) throw BadInput(cell.problems);
+  return cell;
 }
 
 std::string why_unfit(const Cell& cell) {

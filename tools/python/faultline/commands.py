@@ -53,7 +53,7 @@ def compare(*scenarios: Scenario, out: Place = None, **options: object) -> Compa
 
     With under=["crash=leader"], or a scenario that has designs or conditions, it returns a Study.
     """
-    if str(out).endswith((".md", ".csv")):
+    if str(out).endswith((".md", ".csv", ".xml")):
         raise BadInput(f"{out}: is no folder (name one, which gets study.md and study.csv)")
     return result_of(Comparison, "compare", scenarios, out, options)
 
