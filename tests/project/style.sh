@@ -54,12 +54,16 @@ forbid() {
   search "^[[:space:]]*#[[:space:]]*include[[:space:]]*[<\"]($2)" "${checked[@]}" | complain "$3"
 }
 
+writers='^sim/run/result/(diagnosis_json|sharding)[.]'
 groups=(os core engine check model components scenario run summary experiment findings)
 for i in "${!groups[@]}"; do
   for later in "${groups[@]:i + 1}"; do
-    forbid "^sim/${groups[i]}/" "(sim|faultline)/$later/" "sim/${groups[i]} comes before sim/$later"
+    forbid "^sim/${groups[i]}/" "(sim|faultline)/$later/" \
+      "sim/${groups[i]} comes before sim/$later" "$([[ $later == summary ]] && echo "$writers")"
   done
 done
+# These files fill the records of the diagnosis, and use nothing else of the summary.
+forbid "$writers" 'sim/summary/([^dr]|read|run_)' "only the records of sim/summary are for sim/run"
 matching '^sim/[^/]+/' | { grep -vE "^sim/($(IFS='|'; echo "${groups[*]}"))/" || true; } |
   sed 's/$/:1:/' | complain "in none of the groups of sim/"
 forbid '^sim/' '(models|tools|tests)/' "sim/ includes nothing from models/, tools/ or tests/"

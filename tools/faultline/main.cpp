@@ -4,6 +4,7 @@
 #include <filesystem>
 #include <fstream>
 #include <iostream>
+#include <ranges>
 #include <set>
 
 #include <CLI/CLI.hpp>
@@ -88,6 +89,11 @@ int validate_command(const RunOptions& options) {
     if (!what_if::holds_study(word)) continue;
     const what_if::Study study = what_if::study_of({word}, options.overrides, {}, options.seed);
     const auto cells = what_if::checked_cells(study);
+    std::vector<Scenario> fitting;
+    for (const what_if::Cell& each : cells | std::views::join) {
+      if (each.scenario) fitting.push_back(*each.scenario);
+    }
+    check_metrics(study.rows.y, fitting);
     notes.push_back(fmt::format("{} is a study of {} under {}", word,
                                 with_count(study.designs.size(), "design"),
                                 with_count(cells.size(), "condition")));
@@ -440,17 +446,15 @@ int parse_and_run(int argc, char** argv) {
       ->allow_extra_args(false)
       ->excludes("--resilience");
   const auto add_list = [&](const char* name, std::vector<std::string>& list, const char* help) {
-    return compare->add_option(name, list, help)
-        ->delimiter(',')
-        ->allow_extra_args(false)
-        ->excludes("--resilience");
+    return compare->add_option(name, list, help)->allow_extra_args(false)->excludes("--resilience");
   };
   add_list("--y", options.y,
            "the rows of a study, such as p99,recovery_time; its --out folder gives them without "
            "new runs")
       ->type_name("METRIC");
   add_list("--by", options.by, "split the rows of a study by region, endpoint or both")
-      ->type_name("region,endpoint");
+      ->type_name("region,endpoint")
+      ->delimiter(',');
   run->add_option("--design", options.design, "run this design of a study's file")
       ->type_name("NAME")
       ->group("Faults");

@@ -71,8 +71,12 @@ std::string condition_text(const StudiedCondition& condition, const Names& share
     return std::ranges::contains(shared, each) ||
            std::ranges::contains(condition.setups[0].faults, each);
   });
-  if (const std::string faults = faults_text(condition); !faults.empty()) own.push_back(faults);
-  return own.empty() ? "" : fmt::format("\"{}\": {}", condition.name, fmt::join(own, ", "));
+  if (const std::string faults = faults_text(condition); !faults.empty())
+    own.insert(own.begin(), faults);
+  if (own.empty()) return "";
+  // The study lengthens a run to fit its faults, and shares of the whole run depend on that.
+  return fmt::format("\"{}\": {}, run of {} s", condition.name, fmt::join(own, ", "),
+                     wording::number(condition.runs[0].summary.duration));
 }
 
 /// The first finding has the worst harm of any design, and the others those of the other designs.
@@ -219,8 +223,7 @@ Page page_of_study(const Names& designs, const std::vector<StudiedCondition>& co
   if (!is_comparison &&
       std::ranges::any_of(setups, [](const auto& each) { return !each.faults.empty(); }))
     table.notes.emplace_back(
-        "Availability and stale reads are the worst of before, during and after the fault. Latency "
-        "is that of the phase with the worst availability.");
+        "Shares and latencies are those of the worst phase, and counts those of the whole run.");
   page.tables = {table};
   if (!is_comparison) page.details = {details};
   add_objectives(page, designs, conditions);

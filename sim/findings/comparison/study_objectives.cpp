@@ -35,6 +35,7 @@ struct Score {
     if (same == missed.end()) same = missed.insert(same, {objective.title, {}});
     add_once(same->second, condition);
   }
+  std::size_t misses() const { return all - met - unclear; }
   std::string count() const {
     return unclear == 0 ? fmt::format("{}", met) : fmt::format("{} to {}", met, met + unclear);
   }
@@ -48,7 +49,7 @@ std::string verdict_of(const std::vector<Score>& scores) {
   for (const Score& each : std::span(scores).subspan(1)) {
     clauses.push_back(fmt::format("{} {}{}", each.design, each.count(),
                                   each.all == best.all ? "" : fmt::format(" of {}", each.all)));
-    if (each.unclear + best.unclear > 0 && each.met + each.unclear >= best.met)
+    if (each.unclear + best.unclear > 0 && each.misses() <= best.misses() + best.unclear)
       rivals.push_back(each.design);
   }
   if (clauses.size() > 1) clauses.back().insert(0, "and ");
@@ -93,9 +94,7 @@ void add_objectives(Page& page, const Names& designs,
         const std::vector<Objective>& own = condition.objectives(score.design);
         const auto found = std::ranges::find(own, name, &Objective::name);
         if (found == own.end()) {
-          const bool is_missing = condition.missing.contains(score.design);
-          score.all += is_missing ? 1U : 0U;
-          row.cells.push_back({is_missing ? "not run" : ""});
+          row.cells.push_back({condition.missing.contains(score.design) ? "not run" : ""});
           continue;
         }
         score.add(*found, condition.name);
@@ -110,8 +109,13 @@ void add_objectives(Page& page, const Names& designs,
   if (std::ranges::any_of(scores, &Score::unclear))
     table.notes.emplace_back(
         "? marks a bound within the confidence interval, or one that only some trials met.");
-  cold_sort(scores, std::greater{},
-            [](const Score& each) { return std::pair(each.met, each.unclear); });
+  if (std::ranges::any_of(conditions, [](const auto& each) {
+        return !each.runs.empty() && !each.runs[0].summary.faults.empty();
+      }))
+    table.notes.emplace_back("An objective covers the whole run, unless it names a phase.");
+  cold_sort(scores, {}, [](const Score& each) {
+    return std::tuple(each.misses(), each.unclear, -static_cast<double>(each.met));
+  });
   page.title = verdict_of(scores);
   Findings misses;
   for (const Score& score : scores) {

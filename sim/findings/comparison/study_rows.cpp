@@ -16,14 +16,42 @@ bool is_taken_in_worst_phase(const std::string& path, const std::string& unit) {
   return unit == "fraction" || unit == "rate" || path.starts_with("latency.");
 }
 
-Cell number_cell(const Summary& run, const Measured& value, const std::string& path,
-                 const std::string& unit) {
+Cell number_cell(const Measured& value, const std::string& path, const std::string& unit) {
   if (!value.known()) return {"-"};
   if (path.starts_with("cost.")) return range_cell(value, unit, wording::money);
-  Cell cell = run.trials.known() ? interval_cell(value, unit) : range_cell(value, unit);
+  Cell cell = value.low < value.high ? interval_cell(value, unit) : range_cell(value, unit);
   const bool is_harm = is_one_of(path, {"outage.longest", "lost_writes", "stale_fraction"});
   if (path == "availability" ? value < 0.99 : is_harm && value > 0) cell.tone = Tone::bad;
   return cell;
+}
+
+/// Returns the phase with the lowest availability. If requests were served throughout, a latency
+/// is taken where it was highest.
+std::string worst_phase_of(const Summary& run, summary::MetricRef metric) {
+  const Workload& workload = run.workloads[metric.of];
+  if (metric.path == "stale_fraction") return workload.stalest_phase().name;
+  metric.phase = workload.worst_phase().name;
+  if (!metric.path.starts_with("latency.") || workload.worst_phase().availability < 0.999)
+    return metric.phase;
+  for (const Summary::Phase& phase : run.phases) {
+    const summary::MetricRef other{metric.of, metric.path, phase.name, metric.kind, metric.region};
+    if (other.value_in(run) > metric.value_in(run)) metric = other;
+  }
+  return metric.phase;
+}
+
+/// An outage of one endpoint everywhere is also one in each region, and the other way round.
+Measured longest_outage_of(const Workload& workload, const summary::MetricRef& metric) {
+  const auto overlap = [](const std::string& one, const std::string& other) {
+    return one.empty() || other.empty() || one == other;
+  };
+  Measured longest = 0;
+  for (const summary::OutageGroup& each : workload.outages) {
+    if (each.side.empty() && !each.is_start_up() && overlap(each.kind, metric.kind) &&
+        overlap(each.region, metric.region) && each.longest > longest)
+      longest = each.longest;
+  }
+  return longest;
 }
 
 Cell workload_cell(const Summary& run, summary::MetricRef metric) {
@@ -31,21 +59,21 @@ Cell workload_cell(const Summary& run, summary::MetricRef metric) {
   const std::string& path = metric.path;
   const std::string unit(name_of(unit_of_metric(path)));
   if (path.starts_with("cost.")) metric.phase = run.billed_phase();
-  if (is_taken_in_worst_phase(path, unit))
-    metric.phase =
-        (path == "stale_fraction" ? workload.stalest_phase() : workload.worst_phase()).name;
+  if (is_taken_in_worst_phase(path, unit)) metric.phase = worst_phase_of(run, metric);
   const Requests& requests = metric.requests_in(run);
-  const bool is_whole_outage = path == "outage.longest" && &requests == &workload.all();
-  const Measured value = is_whole_outage ? metric.value_in(run) : requests.numbers(path);
+  Measured value = requests.numbers(path);
+  if (path == "outage.longest" && requests.operations > 0)
+    value =
+        &requests == &workload.all() ? metric.value_in(run) : longest_outage_of(workload, metric);
   if (path == "recovery_time" && !value.known() && !workload.recoveries.empty())
     return {.text = "never", .tone = Tone::bad};
-  Cell cell = number_cell(run, value, path, unit);
+  Cell cell = number_cell(value, path, unit);
   if (requests.understates(path)) mark_understated(cell);
   return cell;
 }
 
 Cell cell_of(const Summary& run, const summary::MetricRef& metric) {
-  if (metric.of.empty()) return number_cell(run, metric.value_in(run), metric.path, "none");
+  if (metric.of.empty()) return number_cell(metric.value_in(run), metric.path, "none");
   if (run.workloads.contains(metric.of)) return workload_cell(run, metric);
   const Service& service = run.services[metric.of];
   Cell cell = service_cell(run, service, "all", metric.path);
@@ -136,7 +164,7 @@ std::string title_of(const summary::MetricRef& metric, const std::string& worklo
 }
 
 Names usual_metrics(const std::vector<StudiedCondition>& conditions) {
-  Names names{"availability", "latency.p99", "outage.longest", "lost_writes", "stale_fraction"};
+  Names names = paths_of_view("study");
   for (const StudiedCondition& condition : conditions) {
     for (const ComparedRun& run : condition.runs) {
       for (const summary::RunHarm& each : harms_of(run.summary)) {
@@ -193,7 +221,7 @@ std::optional<Row> worst_place_row(const ComparedRuns& runs) {
       is_uneven |= own < each.worst_phase().availability - 0.05;
       if (!least.known() || own < least) least = own;
     }
-    row.cells.push_back(number_cell(run.summary, least, "availability", "fraction"));
+    row.cells.push_back(number_cell(least, "availability", "fraction"));
   }
   return is_uneven ? std::optional(row) : std::nullopt;
 }

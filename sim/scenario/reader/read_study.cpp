@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "sim/core/escape.hpp"
+#include "sim/core/plain_text.hpp"
 #include "sim/scenario/reader/reading.hpp"
 #include "sim/scenario/schema/study.hpp"
 
@@ -20,17 +21,26 @@ void read_study(Reading& reading, ObjectReader& root) {
       if (name.empty() || has_control(name))
         reading.problem(own.pointer, "needs a name of one line");
       reading.is_object(own, R"(an object of edits (as in {"db.nodes": 5}, or {} for none))");
+      for (const Json& each : member_at(edits, {"expect"})) {
+        if (each.contains("conditions"))
+          reading.problem(pointer_to(own.pointer, "expect"),
+                          "cannot name conditions (move it to the scenario's \"expect\")");
+      }
     }
   }
   const auto at = root.take("rows");
   if (!at || !reading.is_object(*at, R"(an object (as in {"y": ["p99"], "by": ["region"]}))"))
     return;
   ObjectReader rows(reading, *at);
-  for (const char* key : {"y", "by"}) {
+  for (const std::string key : {"y", "by"}) {
     const auto names = rows.take(key);
     if (!names || !reading.is_list(*names, "a list of names")) continue;
-    for (std::size_t i = 0; i < names->value->size(); ++i)
-      reading.text({&(*names->value)[i], pointer_to(names->pointer, i)});
+    for (std::size_t i = 0; i < names->value->size(); ++i) {
+      const Located entry{&(*names->value)[i], pointer_to(names->pointer, i)};
+      const auto name = reading.text(entry);
+      if (name && key == "by" && !is_one_of(*name, {"region", "endpoint"}))
+        reading.problem(entry.pointer, "splits no row (use region or endpoint)");
+    }
   }
 }
 

@@ -66,10 +66,29 @@ class Objectives(ProgramCase):
         self.assertEqual(objectives(write("s.json", ETCD | {"conditions": own}), 0),
                          {"normal": [], "two down": ["holds"]})
 
-    def test_a_design_that_did_not_run_meets_nothing(self):
+    def test_a_cell_that_did_not_run_does_not_count(self):
         file = write("s.json", ETCD | {"expect": [OUTAGE | {"below": "30s"}],
                                        "conditions": {"four down": {"crash": "4@5s+10s"}}})
-        self.assertIn("five meets 2 of 2 objectives, and three 1.", output("compare", file))
+        self.assertIn("five meets 2 of 2 objectives, and three 1 of 1.", output("compare", file))
+
+    def test_an_objective_may_name_a_phase_of_its_condition(self):
+        during = {"metric": "availability", "above": "50%"}
+        crash = {"crash": "2@5s+10s"}
+        phases = json.loads(output("run", write("s.json", ETCD), "--crash", crash["crash"],
+                                   "--json", status=1))["phases"]
+        during["phase"] = phases[1]["name"]
+        for change in [{"expect": [during | {"conditions": ["two down"]}]},
+                       {"expect": [], "conditions": {"two down": crash | {"expect": [during]}}}]:
+            self.assertIn("five meets 1 of 1 objective, and three 0.",
+                          output("compare", write("s.json", ETCD | change), status=1))
+
+    def test_an_edit_changes_one_expectation_in_all_conditions(self):
+        file = write("s.json", ETCD | {"expect": [OUTAGE | {"conditions": ["normal"]}, OUTAGE]})
+        self.assertIn("meets 3 of 3", output("compare", file, "--set", "/expect/1/below=30s"))
+
+    def test_there_is_no_recovery_without_a_fault(self):
+        file = write("s.json", ETCD | {"expect": [{"metric": "recovery_time", "below": "30s"}]})
+        self.assertEqual(objectives(file, 0), {"normal": [], "two down": ["under 30.0 s"]})
 
     def test_a_bound_within_the_interval_is_no_win(self):
         # Both designs serve all of a Poisson load, so their goodput falls on either side of it.
@@ -103,6 +122,13 @@ class Rows(ProgramCase):
         in_file = write("t.json", SHOP | {"rows": {"y": ["p50"], "by": ["region", "endpoint"]}})
         self.assertEqual(list(rows(in_file).values())[1:], list(found.values())[1:])
 
+    def test_an_outage_of_one_endpoint_is_one_in_every_region(self):
+        file = write("s.json", SHOP | {"conditions": {"down": {"crash": "db/0@2s+3s"}}})
+        found = rows(file, "--y", "outage,cpu of db", "--by", "region,endpoint")
+        self.assertGreater(float(found["down", "longest outage of buy in eu-west-1"][0]), 2.5)
+        self.assertEqual(found["down", "longest outage of browse in eu-west-1"], ["0"])
+        self.assertIn(("down", "CPU of db"), rows(file, "--y", "cpu of db"))
+
     def test_a_cell_opens_with_the_numbers_of_its_row(self):
         file = write("s.json", ETCD)
         found = rows(file, "--y", "recovery_time", status=1)
@@ -120,6 +146,10 @@ class Rows(ProgramCase):
         Path(file).unlink()
         self.assertEqual(output("compare", "out", "--y", "p90,leader_changes", status=1), fresh)
         self.assertIn("no cell", output("compare", "out", "--y", "p98", status=2))
+        whole = json.loads(Path("out/study.json").read_text())
+        for damage in [{"designs": []}, {"rows": 5}, {"unmet": None}]:
+            write("out/study.json", whole | damage)
+            self.assertIn("is damaged", output("compare", "out", status=2))
         self.assertIn("finished study", output("compare", "out", "--load", "9/s", status=2))
 
     def test_unknown_rows_are_refused(self):
@@ -127,6 +157,8 @@ class Rows(ProgramCase):
         for option, hint in [("--y=recovery_tme", "recovery_time"), ("--y=cost", "prices"),
                              ("--by=zone", "region or endpoint")]:
             self.assertIn(hint, words(call("compare", file, option, status=2).stderr))
+        for bad in [{"y": ["p98x"]}, {"by": ["zone"]}]:
+            call("validate", write("s.json", ETCD | {"rows": bad}), status=2)
 
     def test_every_condition_has_the_same_rows(self):
         study = json.loads(output("compare", "app+kafka+worker+postgres", "--load", "20/s",

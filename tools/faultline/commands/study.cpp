@@ -7,6 +7,7 @@
 
 #include "sim/core/lists.hpp"
 #include "sim/core/plain_text.hpp"
+#include "sim/core/trimmed.hpp"
 #include "sim/experiment/jobs/batch.hpp"
 #include "sim/experiment/jobs/folders.hpp"
 #include "sim/experiment/jobs/interrupt.hpp"
@@ -202,30 +203,19 @@ bool is_stored_study(const RunOptions& options) {
 
 /// The options replace the choice that a file has made.
 findings::RowChoice rows_of(const RunOptions& options, findings::RowChoice rows) {
-  if (!options.y.empty() || !options.by.empty()) rows = {options.y, options.by};
+  if (!options.y.empty() || !options.by.empty()) {
+    rows = {{}, options.by};
+    // A metric may have blanks, as "cpu of db" does.
+    for (const std::string& list : options.y) {
+      for (const std::string_view each : split_at(list, ','))
+        add_once(rows.y, std::string(trimmed(each)));
+    }
+  }
   for (const std::string& each : rows.by) {
     if (!is_one_of(each, {"region", "endpoint"}))
       refuse("--by " + each, "splits no row (use region or endpoint)");
   }
   return rows;
-}
-
-/// Refuses a metric that no scenario has.
-void check_metrics(const summary::Names& metrics, const std::vector<Scenario>& scenarios) {
-  for (const std::string& each : metrics) {
-    const std::size_t of_at = std::min(each.find(" of "), each.size());
-    const auto has_it = [&](const Scenario& scenario) {
-      return !find_metric(scenario, each.substr(0, of_at),
-                          each.substr(std::min(of_at + 4, each.size())))
-                  .empty() &&
-             (scenario.pricing || !expand_metric_alias(each).starts_with("cost."));
-    };
-    try {
-      if (std::ranges::none_of(scenarios, has_it)) parse_metric(each, scenarios.front());
-    } catch (const BadValue& error) {
-      refuse("--y " + each, error.what());
-    }
-  }
 }
 
 void check_junit(const RunOptions& options, bool has_objectives) {
@@ -263,9 +253,7 @@ int present_study(const RunOptions& options,
     for (const Json& each : options.verbose ? document["cells"] : Json::array())
       fmt::print("{}\n", string_at(each, {"command"}));
     if (!options.verbose)
-      fmt::print(
-          "{}",
-          more_line("causes and commands, --y for other rows, --out FILE.md for a document."));
+      fmt::print("{}", more_line("causes and commands, --y for other rows, --out FILE.md."));
   }
   std::cout.flush();
   if (!options.out.empty()) {
@@ -431,6 +419,23 @@ void warn_of_unused_study(const std::vector<std::string>& words) {
   if (std::ranges::any_of(words, what_if::holds_study))
     console().warn(
         "this runs the scenario without its designs and conditions (use faultline compare)");
+}
+
+void check_metrics(const summary::Names& metrics, const std::vector<Scenario>& scenarios) {
+  for (const std::string& each : metrics) {
+    const std::size_t of_at = std::min(each.find(" of "), each.size());
+    const auto has_it = [&](const Scenario& scenario) {
+      return !find_metric(scenario, each.substr(0, of_at),
+                          each.substr(std::min(of_at + 4, each.size())))
+                  .empty() &&
+             (scenario.pricing || !expand_metric_alias(each).starts_with("cost."));
+    };
+    try {
+      if (std::ranges::none_of(scenarios, has_it)) parse_metric(each, scenarios.front());
+    } catch (const BadValue& error) {
+      refuse(fmt::format("the row \"{}\"", each), error.what());
+    }
+  }
 }
 
 void choose_cell(RunOptions& options) {

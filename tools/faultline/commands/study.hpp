@@ -16,6 +16,8 @@ bool writes_table(const RunOptions& options);
 /// For the commands that take the scenario of a study's file as it is.
 void warn_of_unused_study(const std::vector<std::string>& words);
 int study_command(const RunOptions& options);
+/// Refuses a row whose metric no scenario has.
+void check_metrics(const summary::Names& metrics, const std::vector<Scenario>& scenarios);
 /// Replaces the scenario and its edits with those of the cell that --design and --condition name.
 void choose_cell(RunOptions& options);
 

@@ -6,6 +6,7 @@
 
 #include "sim/experiment/refuse.hpp"
 #include "sim/findings/comparison/study_rows.hpp"
+#include "sim/run/result/caveats.hpp"
 #include "sim/scenario/schema/metric_ref.hpp"
 #include "sim/summary/look_up.hpp"
 #include "sim/summary/read.hpp"
@@ -24,7 +25,8 @@ struct StoredStudy {
   summary::Names designs, conditions;
   std::vector<StoredCell> cells;
   summary::Keyed<summary::Keyed<std::string>> not_run;
-  FAULTLINE_FIELDS(designs, conditions, cells, not_run)
+  findings::RowChoice rows;
+  FAULTLINE_FIELDS(designs, conditions, cells, not_run, rows)
 };
 
 std::string check_word(const std::string& verdict) {
@@ -41,6 +43,7 @@ void describe_check(findings::Objective& objective, const Expectation& expectati
   if (const auto& within = expectation.staleness.within)
     objective.bound += ", within " + wording::duration(seconds(*within));
   objective.verdict = entry.contains("value") ? check_word(entry["value"])
+                      : objective.is_met()    ? check_word(expectation.verdict)
                                               : "met in " + wording::whole_percent(objective.met);
 }
 
@@ -67,6 +70,7 @@ void describe_metric(findings::Objective& objective, const Expectation& expectat
   objective.bound = fmt::format("{}", fmt::join(bounds, ", "));
   const Json::json_pointer place(metric.pointer);
   if (!result.contains(place)) return;
+  objective.understated = !of_service && percentile_hides_failures(result, metric.pointer);
   const auto value = summary::read_record<summary::Measured>(result[place]);
   std::tie(objective.value, objective.low, objective.high) =
       std::tuple(value.value, value.low, value.high);
@@ -82,7 +86,6 @@ std::vector<findings::Objective> objectives_of(const Scenario& scenario, const J
     objective.met = entry["met"].is_boolean() ? (entry["met"] == true ? 1 : 0)
                                               : number_at(entry, {"met", "value"});
     objective.why = string_at(entry, {"why"});
-    objective.understated = entry.contains("understated");
     expectation.check.empty() ? describe_metric(objective, expectation, scenario, result)
                               : describe_check(objective, expectation, entry);
   }
@@ -97,8 +100,6 @@ std::vector<findings::StudiedCondition> stored_conditions(const Json& study,
   } catch (const summary::Damaged& damage) {
     refuse(file, fmt::format("is damaged at {} (run the study again)", damage.pointer));
   }
-  if (stored.cells.empty() || !study["cells"][0].contains("result"))
-    refuse(file, "has no results to take rows from (run the study again)");
   std::vector<findings::StudiedCondition> conditions;
   for (const std::string& name : stored.conditions) {
     findings::StudiedCondition& condition = conditions.emplace_back(name);
@@ -111,11 +112,16 @@ std::vector<findings::StudiedCondition> stored_conditions(const Json& study,
         continue;
       }
       const Json& entry = study["cells"][static_cast<std::size_t>(cell - stored.cells.begin())];
-      condition.runs.push_back({design, summary::read_summary(member_at(entry, {"result"}), file)});
+      if (!entry.contains("result"))
+        refuse(file, "has no results to take rows from (run the study again)");
+      condition.runs.push_back({design, summary::read_summary(entry["result"], file)});
       condition.setups.push_back(cell->page_setup);
       condition.objectives[design] = cell->objectives;
     }
   }
+  if (std::ranges::all_of(conditions, [](const auto& each) { return each.runs.empty(); }) ||
+      !member_at(study, {"unmet"}).is_array())
+    refuse(file, "is damaged (run the study again)");
   return conditions;
 }
 

@@ -92,7 +92,8 @@ std::string study_csv(const findings::Page& page, const summary::Names& designs)
       for (const findings::Cell& cell : cells) {
         const bool is_number = !cell.unit.empty() && std::isfinite(cell.value);
         if (is_number) fields[2] = cell.unit;
-        fields.push_back(is_number ? fmt::format("{:.6g}", cell.value) : cell.text);
+        fields.push_back(is_number ? fmt::format("{:.6g}", cell.value)
+                                   : (cell.text == "-" ? "" : cell.text));
       }
       text += fmt::format("{}\n", fmt::join(collect(fields, csv_field), ","));
     }

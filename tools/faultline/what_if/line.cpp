@@ -219,8 +219,11 @@ Line parse_line(const std::string& word, const std::vector<std::string>& overrid
   for (const std::string& each : overrides) add_edit(line, each, false, nullptr);
   if (lacks_shards(line)) add_edit(line, "shards=4", true, nullptr);
   for (Edit& each : line.edits) {
-    if (line.has(Layer::incident) && each.name.starts_with("/faults/"))
-      each.layer = Layer::incident_setting;
+    // An expectation may name a phase that only the added faults bring.
+    const bool is_late = each.name.starts_with("/faults/") ||
+                         (each.name.starts_with("/expect") &&
+                          (line.find("/expect") != nullptr || each.name.ends_with("/conditions")));
+    if (line.has(Layer::incident) && is_late) each.layer = Layer::incident_setting;
   }
   // A sloppy quorum decides what RF counts, and a preset what all other names mean.
   std::ranges::stable_partition(line.edits,

@@ -77,6 +77,7 @@ Question::Question(const std::string& word, const std::vector<std::string>& over
     options_["/topology"] = regions->option;
   if (std::ranges::any_of(line_.edits, &Edit::is_in_name))
     document_.set("/name", Json(word).dump());
+  if (line_.find("/expect") != nullptr) put("/expect", {});
   apply(Layer::workload, [&](const Edit& each) { set_workloads(each); });
   apply(Layer::cluster, [&](const Edit& each) { set_cluster(each); });
   apply_settings([&](const Edit& each) { set_value(each); });

@@ -57,18 +57,23 @@ Variant condition_named(const std::string& text) {
   return {fmt::format("{}", fmt::join(edits, ", ")), edits};
 }
 
-/// Returns the edit that leaves a design with the expectations for this condition, if any names
-/// one.
-Edits expectations_under(const Variant& design, const Variant& condition) {
-  Json own = Json::array();
-  for (Json each : design.expect) {
-    const Json names = member_at(each, {"conditions"});
-    each.erase("conditions");
-    if (names.is_null() || std::ranges::contains(names, Json(condition.name)) ||
-        (condition.is_plain() && std::ranges::contains(names, Json("normal"))))
-      own.push_back(std::move(each));
+/// Adds the edits that make the file's expectations for this condition plain ones.
+void add_expectations(Edits& edits, const Variant& design, const Variant& condition) {
+  if (std::ranges::contains(edits, "/expect", name_of_edit)) return;
+  for (std::size_t i = 0; i < design.expect.size(); ++i) {
+    const Json& names = member_at(design.expect[i], {"conditions"});
+    if (std::ranges::contains(names, Json(condition.name)) ||
+        (condition.edits.empty() && std::ranges::contains(names, Json("normal"))))
+      edits.push_back(fmt::format("/expect/{}/conditions=null", i));
   }
-  return design.expect.is_null() || own == design.expect ? Edits() : Edits{"/expect=" + own.dump()};
+}
+
+/// Without a fault, there is nothing to recover from.
+void drop_recovery_objectives(Scenario& scenario) {
+  if (std::ranges::all_of(scenario.faults,
+                          [](const FaultSettings& each) { return each.kind == "change"; }))
+    std::erase_if(scenario.expectations,
+                  [](const Expectation& each) { return each.metric == "recovery_time"; });
 }
 
 /// Adds the edits that turn `from` into `to`, which are both at `pointer`.
@@ -105,8 +110,8 @@ Edits borrowed_edits(const Question& question) {
 }  // namespace
 
 bool Variant::is_plain() const {
-  return std::ranges::all_of(edits,
-                             [](const auto& each) { return name_of_edit(each) == "/expect"; });
+  return edits.empty() ||
+         (name == "normal" && edits.size() == 1 && name_of_edit(edits[0]) == "/expect");
 }
 
 std::string Cell::command() const {
@@ -181,9 +186,8 @@ std::vector<Cell> cells_of(const Study& study, const Variant& condition, bool ha
   for (const Variant& each : study.designs) words.push_back(each.word);
   double timer = 0;
   for (std::size_t i = 0; i < cells.size(); ++i) {
-    Edits edits = expectations_under(study.designs[i], condition);
-    for (const Edits* later : {&study.shared, &study.designs[i].edits, &condition.edits})
-      edits = merged(edits, *later);
+    Edits edits = merged(merged(study.shared, study.designs[i].edits), condition.edits);
+    add_expectations(edits, study.designs[i], condition);
     try {
       timer = std::max(timer, questions[i].emplace(words[i], edits, words).timer());
       if (questions.front()) questions[i]->warn_of_unused_seed(*questions.front());
@@ -202,6 +206,7 @@ std::vector<Cell> cells_of(const Study& study, const Variant& condition, bool ha
       Scenario scenario =
           read_scenario(question->document(), registry(), folder_of_scenario(words[i]));
       seed = scenario.seed;
+      if (study.conditions.size() > 1) drop_recovery_objectives(scenario);
       cells[i].setup = question->outline(scenario);
       cells[i].scenario = std::move(scenario);
       if (!has_commands) continue;

@@ -21,7 +21,7 @@ struct Variant {
   std::string word{};  ///< A design starts from this file, store or chain.
   Json expect{};       ///< These are the expectations of a design's file.
 
-  /// Whether it changes nothing but the expectations.
+  /// Whether it has no edits. The condition "normal" may still have expectations of its own.
   bool is_plain() const;
 };
 
