@@ -201,7 +201,7 @@ Document design_for(const std::string& name, const ClusterShape& shape, const Re
 TestedStore store_in(const Json& written, const Scenario& scenario,
                      const ServiceSettings& service) {
   TestedStore store{scenario.name, service.name, true};
-  store.base = written;
+  store.base = has_per_region(written) ? scenario.as_run : written;
   store.scenario = scenario;
   find_sites(scenario, service, store);
   return store;
@@ -211,6 +211,7 @@ std::vector<TestedStore> stores_in(const Document& design, bool of_design, const
                                    const std::string& folder) {
   const Scenario given = read_scenario(design, registry, folder);
   Json root = standardized(design, registry, folder).root();
+  if (has_per_region(root)) root = given.as_run;
   for (const char* key : dropped_keys) root.erase(key);
   make_paths_absolute(root, given);
   refuse_dates(design, given);

@@ -41,6 +41,7 @@ class Hunt {
         options.document ? *options.document : read_scenario_file(options.scenario);
     base_ = standardized(document, registry, folder_of_scenario(options.scenario)).root();
     scenario_ = runner_.read(document);  // complains with places of the file
+    if (has_per_region(base_)) base_ = scenario_->as_run;
     for (const char* key : {"expect", overlay_key, guesses_key, resamples_key}) base_.erase(key);
     read_claim();
     counted_ = counted_faults(options, *scenario_);

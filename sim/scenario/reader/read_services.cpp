@@ -255,9 +255,9 @@ void read_parameters(Reading& reading, ServiceSettings& service, ObjectReader& o
 /// the keys are reported, and what is wrong besides shows all the same.
 void read_misspelt(Reading& reading, ServiceSettings& service, const Located& at) {
   const ParameterList& list = service.model->parameters();
-  std::vector<std::string> names{"model", "preset",   "upstream",      "on",
-                                 "nodes", "copies",   "instance_type", "startup_time",
-                                 "drain", "cold_for", "cold_factor",   "cores"};
+  std::vector<std::string> names{
+      "model",        "preset", "upstream", "on",          "nodes", "copies",    "instance_type",
+      "startup_time", "drain",  "cold_for", "cold_factor", "cores", "per_region"};
   for (const ParameterInfo& info : list.info()) {
     names.push_back(info.name);
     if (!info.alias.empty()) names.push_back(info.alias);
@@ -316,6 +316,7 @@ void read_service(Reading& reading, ServiceSettings& service, const Located& at,
   object.take("model");
   object.take("preset");
   object.take("upstream");
+  if (const auto per_region = object.take("per_region")) reading.boolean(*per_region);
   auto opened = ClusterReader::open(reading, object, service, preset);
   ClusterReader* const cluster = opened ? &*opened : nullptr;
   const bool on_own_hosts = place_on_own_hosts(reading, object, service, cluster);

@@ -59,6 +59,7 @@ std::string wrong_with(const Reading& reading, const std::string& pointer,
     return fmt::format("overlaps {}, which is also varied (remove one)", other.pointer());
   }
   if (can_stand(pointer, known)) return "";
+  if (steps->size() > 2 && instances_meant(reading, (*steps)[1])[0] != (*steps)[1]) return "";
   return fmt::format(
       "{} does not exist in the scenario ({})", pointer,
       reading.hint(pointer, nearest(pointer, known) ? known : beside(pointer, known)));

@@ -191,6 +191,7 @@ void drop_follow_up_problems(Reading& reading, const std::string& folder) {
 
 /// Judges the other values of repeated keys, and completes the scenario. Throws BadInput.
 void conclude(Reading& reading, const std::string& folder) {
+  if (read_per_region(reading, folder)) return;
   const Document& document = reading.document;
   const Registry& registry = reading.registry;
   Scenario& scenario = reading.scenario;

@@ -378,12 +378,16 @@ std::optional<std::size_t> Reading::whole_number(const Located& at, std::size_t 
 std::vector<std::pair<std::string, std::string>> Reading::texts(const Located& at,
                                                                 const char* of_what) {
   std::vector<std::pair<std::string, std::string>> result;
+  const auto add = [&](const std::string& name, const std::string& pointer) {
+    if (!pointer.starts_with("/faults/")) return void(result.emplace_back(name, pointer));
+    for (const auto& each : instances_meant(*this, name)) result.emplace_back(each, pointer);
+  };
   if (at.value->is_string()) {
-    result.emplace_back(at.value->get<std::string>(), at.pointer);
+    add(at.value->get<std::string>(), at.pointer);
   } else if (at.value->is_array() && !at.value->empty()) {
     for (std::size_t i = 0; i < at.value->size(); ++i) {
       const Located item{&(*at.value)[i], pointer_to(at.pointer, i)};
-      if (const auto name = text(item)) result.emplace_back(*name, item.pointer);
+      if (const auto name = text(item)) add(*name, item.pointer);
     }
   } else {
     problem(at.pointer,

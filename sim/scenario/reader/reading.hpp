@@ -91,7 +91,7 @@ class Reading {
   std::string path_of(const std::string& name);
   /// The pointers of all that stands in the file or has been filled in so far.
   std::vector<std::string> known_pointers() const;
-  /// Writes the scenario as run. Precondition: clean().
+  /// Writes the scenario as run. Unless clean(), it is incomplete.
   void finish();
 
   /// Runs `read`; what it finds wrong (BadValue) becomes a problem at `pointer`.
@@ -225,6 +225,10 @@ ServiceView preview(const Reading& reading, const ServiceSettings& service, std:
 Scenario read_unscaled(const Document& document, const Registry& registry,
                        const std::string& folder);
 
+/// Replaces the scenario with one of instances, if a service has "per_region". Throws BadInput.
+bool read_per_region(Reading& reading, const std::string& folder);
+/// Returns "db-eu-west-1/leader" and so on for "db/leader", and otherwise just the name.
+std::vector<std::string> instances_meant(const Reading& reading, const std::string& name);
 /// Calls Model::expect_demand() of every service. Precondition: the scenario is valid.
 void announce_demand(Scenario& scenario);
 

@@ -272,6 +272,7 @@ Json service_schema(const Catalog& catalog) {
           {"description",
            "number of independent deployments (replica groups), each with its own nodes and "
            "data"}}},
+        {"per_region", described({{"type", "boolean"}}, "gives each region its own instance")},
         {"upstream", described(reference("names"),
                                "services that this one calls; list the backing store first")}}}};
   schema["properties"].update(properties_of(tables::lifecycle()));

@@ -73,6 +73,7 @@ class IncidentReader {
     for (std::string word; std::getline(words, word, ',');) {
       if (word.find_first_of("/@") != std::string::npos ||
           written_["services"].contains(word.substr(0, word.find('.'))) ||
+          position_of_service(scenario_, word) ||
           std::ranges::count(scenario_.topology.regions, word) > 0) {
         found.push_back(with_service_name(written_, word));
         continue;

@@ -54,8 +54,8 @@ Keys keys_of(const ParameterList& parameters, std::initializer_list<const char*>
 }
 
 Keys service_keys(const Model& model, const Json& service = {}) {
-  Keys keys =
-      keys_of(model.parameters(), {"nodes", "cores", "instance_type", "on", "copies", "preset"});
+  Keys keys = keys_of(model.parameters(),
+                      {"nodes", "cores", "instance_type", "on", "copies", "preset", "per_region"});
   if (keys.contains("read_quorum")) keys.insert({{"R", "read_quorum"}, {"W", "write_quorum"}});
   for (const char* key : {"replicas", "replication_factor", "nodes"}) {
     if (model.keeps_data() && keys.contains(key)) keys.insert({{"N", key}, {"RF", key}});
@@ -286,6 +286,12 @@ std::string resolve(const Json& scenario, const std::string& name, const std::st
                    store + "." + counting_key(member_at(scenario, {"services", store}), name));
   }
   std::string owner = name.substr(0, name.find('.'));
+  for (const auto& region : member_at(scenario, {"topology", "regions"}).items()) {
+    const std::string all = owner.substr(0, owner.rfind("-" + region.key()));
+    if (all != owner && member_at(scenario, {"services", all, "per_region"}) == true)
+      return resolve(scenario, all + name.substr(owner.size()))
+          .replace(sizeof "/services", all.size(), owner);
+  }
   if (owner != name && !member_at(scenario, {"workloads"}).contains(owner)) {
     const std::string service = service_meant(scenario, owner);
     if (!service.empty() && service != owner)

@@ -27,7 +27,7 @@ from .model import Node, Request, Table, Value, _Parameter
 
 PROVIDED = ("id", "nodes", "peers", "majority", "data", "disk")
 SERVICE_KEYS = ("model preset upstream on copies shards instance_type startup_time drain cold_for "
-                "cold_factor cores").split()
+                "cold_factor cores per_region").split()
 REMEDIES = {
     "'coroutine'|<coroutine": "an await is missing",
     "event loop": "asyncio does not run here: use self.sleep, self.spawn, self.ask or self.until",
