@@ -1,11 +1,15 @@
 // "per_region": true is a shorthand. The reader replaces such a service with an ordinary service in
-// each region ("api-eu-west-1"), so a run and its stored scenario know nothing of it.
+// each region ("api-eu-west-1"), and divides its workloads likewise, so a run knows nothing of it.
 #include <fmt/format.h>
 
 #include "sim/core/plain_text.hpp"
+#include "sim/core/trimmed.hpp"
 #include "sim/scenario/json/overlay.hpp"
 #include "sim/scenario/json/standardized.hpp"
+#include "sim/scenario/reader/check_kinds.hpp"
 #include "sim/scenario/reader/reading.hpp"
+#include "sim/scenario/schema/metric_names.hpp"
+#include "sim/scenario/workload/whom_to_ask.hpp"
 
 namespace faultline {
 namespace {
@@ -15,7 +19,9 @@ void merge_settings(Json& shared, const Json& own) {
   if (!own.is_object() || !shared.is_structured()) return void(shared = own);
   for (const auto& [key, value] : own.items()) {
     const std::size_t index = std::min(list_position(key).value_or(shared.size()), shared.size());
-    merge_settings(shared.is_array() ? shared[index] : shared[key], value);
+    Json& old = shared.is_array() ? shared[index] : shared[key];
+    if (key == "mix" || (key == "keys" && value.size() > 1)) old = nullptr;
+    merge_settings(old, value);
   }
 }
 
@@ -23,6 +29,7 @@ struct RegionalExpansion {
   struct Instance {
     std::string name, region;  ///< The region is empty unless the entry is in a single one.
     Json settings;
+    double from = 0, to = 0;  ///< A part of a workload has the load between these fractions of 1.
   };
   const Document& file;
   const Scenario& whole;  ///< It has each service as a single one.
@@ -60,12 +67,66 @@ struct RegionalExpansion {
   }
 
   void add_workload(const WorkloadSettings& workload) {
-    std::set<std::string> all;
-    for (const auto& site : workload.from) all.insert(region_of(whole.client_hosts[site.first]));
-    instances[pointer_to("/workloads", workload.name)].push_back(
-        {workload.name, all.size() == 1 ? *all.begin() : "", root["workloads"][workload.name]});
+    const std::string at = pointer_to("/workloads", workload.name);
+    const Json& filled = whole.as_run["workloads"][workload.name];
+    Json settings = root["workloads"][workload.name];
+    std::vector<Instance>& parts = instances[at] = {{workload.name, "", settings}};
+    if (!is_regional(as_typed(member_at(filled, {"target"}))) || workload.from.empty()) return;
+    for (const char* key : {"target", "sessions", "arrivals"})  // Defaults are divided too.
+      if (filled.contains(key)) settings[key] = filled[key];
+    parts.clear();
+    for (const std::string& region : whole.topology.regions) {
+      const double start = parts.empty() ? 0 : parts.back().to;
+      Instance part{workload.name + "-" + region, region, settings, start, start};
+      part.settings["from"] = settings.contains("from") ? Json() : Json(region);
+      for (const auto& [site, share] : workload.from) {
+        if (region_of(whole.client_hosts[site]) != region) continue;
+        part.to += share;
+        if (settings.contains("from"))
+          part.settings["from"][site_of(workload, site, whole.topology.regions).name] = share;
+      }
+      if (part.to > start) parts.push_back(part);
+    }
+    if (parts.size() == 1) return void(parts = {{workload.name, parts[0].region, settings}});
+    if (settings["arrivals"].contains("trace") || asks_for(workload, OperationKind::insert))
+      refuse(at, "a trace or inserts cannot be divided (write a workload for each region)");
+    for (const Json& fault : member_at(root, {"faults"}))
+      if (member_at(fault, {"crash", "clients"}) == true && !fault["crash"].dump().contains('/'))
+        refuse(at, R"(its clients cannot move to another region (remove "clients" of the crash))");
+    // A bound on a latency or a fraction holds for the whole if it holds for each part.
+    for (const Expectation& each : whole.expectations) {
+      const Unit unit = unit_of_metric(each.metric, nullptr);
+      if (each.of == workload.name && (each.above || each.below > 1) && unit != Unit::duration &&
+          unit != Unit::fraction && !each.metric.starts_with("cost"))
+        refuse("/expect", fmt::format("{} is not added up over regions (name a part, such as {})",
+                                      each.metric, parts[0].name));
+    }
   }
 
+  /// Returns a part's share of the setting `key`, if that is a rate or a number of sessions.
+  Json divided(const Json& value, const std::string& key, const Instance& part,
+               const std::string& at) const {
+    if (value.is_number_integer() &&
+        is_one_of(key, {"sessions", "max_sessions", "max_operations", "target"})) {
+      const double total = value;
+      const auto count = std::llround(total * part.to) - std::llround(total * part.from);
+      if (count == 0 && key != "target") refuse(at, "is too low to divide among the regions");
+      return count;
+    }
+    if (!at.contains("arrivals") ||
+        !is_one_of(key, {"poisson", "constant", "rate", "burst_rate", "low", "high", "target"}))
+      return value;
+    try {
+      return fmt::format("{:.12g}/s",
+                         parse_quantity(as_typed(value), Unit::rate) * (part.to - part.from));
+    } catch (const BadValue&) {
+      return value;  // The reader reports it.
+    }
+  }
+
+  bool is_regional(const std::string& service) const {
+    return member_at(file.root(), {"services", service, "per_region"}) == true;
+  }
   const std::string& region_of(HostId host) const {
     return whole.topology.regions[whole.topology.hosts[index_of(host)].region];
   }
@@ -83,18 +144,23 @@ struct RegionalExpansion {
       return all;
     }
     const std::string text = as_typed(value), service = text.substr(0, text.find('/'));
-    if (member_at(file.root(), {"services", service, "per_region"}) != true ||
+    if (const std::size_t arrow = text.find("->"); key == "routes" && arrow != std::string::npos) {
+      const std::size_t end = std::min(text.find(',', arrow), text.size());
+      const Json name = trimmed(std::string_view(text).substr(arrow + 2, end - arrow - 2));
+      return fmt::format("{}-> {}{}", text.substr(0, arrow),
+                         as_typed(adapted(name, "upstream", own, at)),
+                         as_typed(adapted(text.substr(end), key, own, at)));
+    }
+    if (!is_regional(service) ||
         !is_one_of(key,
                    {"target", "upstream", "get", "put", "delete", "add", "decrement",
                     "compare_and_set", "hold", "scan", "query", "transaction", "call", "publish"}))
-      return value;
+      return own.to > 0 ? divided(value, key, own, at) : value;
     for (const Instance& each : instances.at(pointer_to("/services", service)))
       if (each.region == own.region) return each.name + text.substr(service.size());
-    const char* const remedy = key == "target"
-                                   ? "write a workload for each region"
-                                   : R"(set "per_region" here too, or name its instances)";
-    refuse(at, own.region.empty() ? fmt::format("{} is per region ({})", service, remedy)
-                                  : fmt::format("{} has no instance in {}", service, own.region));
+    if (own.region.empty())
+      refuse(at, service + R"( is per region (set "per_region" here too, or name its instances))");
+    refuse(at, fmt::format("{} has no instance in {}", service, own.region));
   }
 
   /// An entry with the name of an instance has settings for that instance alone.
@@ -111,13 +177,36 @@ struct RegionalExpansion {
     }
   }
 
+  /// Makes a change set its values in all instances. Those of a deploy are its own instance's.
+  void expand_settings(Json& change, const std::string& at) {
+    const Json given = member_at(change, {"set"});
+    if (!given.is_object()) return;
+    const auto deployed = origins.find("/services/" + as_typed(member_at(change, {"deploy"})));
+    for (const auto& [key, value] : given.items()) {
+      const std::string entry = key.substr(0, key.find('/', key.find('/', 1) + 1));
+      if (!instances.contains(entry) || (origins.contains(entry) && origins[entry] != entry))
+        continue;
+      change["set"].erase(key);
+      for (const Instance& each : instances[entry]) {
+        const std::string own = pointer_to(entry.substr(0, entry.rfind('/')), each.name);
+        if (deployed != origins.end() && deployed->second == entry && deployed->first != own)
+          continue;
+        change["set"].emplace(
+            own + key.substr(entry.size()),
+            adapted(value, key.substr(key.rfind('/') + 1), each, pointer_to(at + "/set", key)));
+      }
+    }
+  }
+
   /// Repeats each entry of a list for all the instances that its `key` means.
   void repeat(const std::string& list, const char* key) {
     const Json& filled = member_at(whole.as_run, {list});
     for (std::size_t i = 0; filled.is_array() && i < filled.size(); ++i) {
       const std::string at = pointer_to("/" + list, i),
                         name = as_typed(member_at(filled[i], {key}));
-      for (std::size_t index = i; const Instance& each : instances[pointer_to("/services", name)]) {
+      const char* const group =
+          file.root()["workloads"].contains(name) && list == "expect" ? "/workloads" : "/services";
+      for (std::size_t index = i; const Instance& each : instances[pointer_to(group, name)]) {
         (root[list][index] = adapted(file.root()[list][i], "", each, at))[key] = each.name;
         if (index != i) root[list][index].erase("label");
         origins[pointer_to("/" + list, std::exchange(index, root[list].size()))] = at;
@@ -153,6 +242,10 @@ bool read_per_region(Reading& reading, const std::string& folder) {
   for (const char* group : {"services", "workloads"}) expansion.expand_entries(group);
   for (const char* key : {"deploy", "rollback"}) expansion.repeat("changes", key);
   expansion.repeat("expect", "of");
+  Json& root = expansion.root;
+  for (std::size_t i = 0; member_at(root, {"changes"}).is_array() && i < root["changes"].size();
+       ++i)
+    expansion.expand_settings(root["changes"][i], pointer_to("/changes", i));
   try {
     const Document expanded = Document::parse(expansion.root.dump(), file.name());
     reading.scenario = read_unscaled(expanded, reading.registry, folder);

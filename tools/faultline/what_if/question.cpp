@@ -77,9 +77,12 @@ Question::Question(const std::string& word, const std::vector<std::string>& over
     options_["/topology"] = regions->option;
   if (std::ranges::any_of(line_.edits, &Edit::is_in_name))
     document_.set("/name", Json(word).dump());
-  apply(Layer::workload, [&](const Edit& each) { set_workloads(each); });
+  // These options edit each region's part of a workload, so the regions must be settled first.
+  const bool has_parts = has_per_region(document_.root());
+  if (!has_parts) apply(Layer::workload, [&](const Edit& each) { set_workloads(each); });
   apply(Layer::cluster, [&](const Edit& each) { set_cluster(each); });
   apply_settings([&](const Edit& each) { set_value(each); });
+  if (has_parts) apply(Layer::workload, [&](const Edit& each) { set_workloads(each); });
   if (is_generated()) shard_by_home_region(document_, options_.contains("/services/db/hosts"));
   if (is(Line::Source::store)) dedicate_hosts(document_);
   if (std::ranges::all_of(line_.edits, [](const Edit& each) { return each.name.starts_with('/'); }))

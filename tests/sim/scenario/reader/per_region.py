@@ -102,11 +102,15 @@ class Names(Case):
         self.takes(result_of(scenario), 2, 2, 7)
 
     def test_changes(self):
-        change = {"at": "100ms", "set": {"/services/api-eu/work": "5ms"}}
-        self.takes(result_of(design({"api": SERVER}, changes=[change])), 2, 7, 2)
-        deploy = {"at": "100ms", "deploy": "api", "label": "v2"}
+        for name, expected in ("api", (7, 7, 7)), ("api-eu", (2, 7, 2)):
+            change = {"at": "100ms", "set": {f"/services/{name}/work": "5ms"}}
+            self.takes(result_of(design({"api": SERVER}, changes=[change])), *expected)
+        result_of(design({"api": SERVER}), "--change", "api.nodes=2@1s", "--duration", "2s")
+        deploy = {"at": "100ms", "deploy": "api", "label": "v2",
+                  "set": {"/services/api/work": "5ms"}}
         changes = self.stored(design({"api": SERVER}, changes=[deploy]))["changes"]
         self.assertEqual([each["deploy"] for each in changes], ["api-us", "api-eu", "api-ap"])
+        self.assertEqual(changes[1]["set"], {"/services/api-eu/work": "5ms"})
 
     def test_every_instance_must_meet_an_expectation(self):
         scenario = design({"api": SERVER, "api-ap": {"work": "20ms"}},
@@ -127,6 +131,52 @@ class Names(Case):
         self.assertEqual(service["properties"]["per_region"]["type"], "boolean")
 
 
+class Workloads(Case):
+    def shared(self, workload: dict, **rest) -> dict:
+        users = {"target": "api", "mix": {"get": 1}, "arrivals": {"constant": "300/s"}, **workload}
+        return {**design({"api": SERVER}, **rest), "workloads": {"users": users}}
+
+    def counts(self, scenario: dict, *words: str) -> list[int]:
+        return [total["ok"] for total in totals(result_of(scenario, *words))]
+
+    def test_each_region_has_its_share(self):
+        self.takes(played(self.shared({})), 2, 2, 2)
+        output("reproduce", "out")
+        self.assertEqual(self.counts(self.shared({})), [200, 200, 200])
+        self.assertEqual(self.counts(self.shared({"from": {"us": 3, "eu": 2, "ap": 1}})),
+                         [300, 200, 100])
+
+    def test_a_closed_loop_keeps_its_sessions(self):
+        stored = self.stored(self.shared({"sessions": 10, "arrivals": {"closed": {"think": "1s"}}}))
+        self.assertEqual([each["sessions"] for each in stored["workloads"].values()], [3, 4, 3])
+
+    def test_options_and_changes_apply_to_the_whole(self):
+        self.assertEqual(self.counts(self.shared({}), "--load", "600/s"), [400, 400, 400])
+        change = {"at": "1s", "set": {"/workloads/users/arrivals/constant": "600/s"}}
+        for count in self.counts(self.shared({}, changes=[change])):
+            self.assertAlmostEqual(count, 300, delta=1)
+        stored = self.stored(self.shared({"keys": {"zipfian": 1}}), "--keys", "uniform")
+        self.assertNotIn("zipfian", stored["workloads"]["users-eu"]["keys"])
+
+    def test_routes_name_the_local_instances(self):
+        lb = {"model": "load_balancer", "per_region": True, "upstream": ["api", "slow"],
+              "routes": "get -> slow, put -> api"}
+        self.takes(result_of(design({"lb": lb, "api": SERVER, "slow": {**SERVER, "work": "5ms"}})),
+                   9, 9, 9)
+
+    def test_expectations(self):
+        result = result_of(self.shared({}, expect=[{"metric": "latency.p99", "below": "3ms"}]))
+        self.assertEqual([each["met"] for each in result["expectations"]], [True] * 3)
+        self.refused(self.shared({}, expect=[{"metric": "failed", "below": 10}]), "/expect",
+                     "is not added up over regions")
+
+    def test_what_cannot_be_divided(self):
+        self.refused(self.shared({"mix": {"insert": 1}}), "/workloads/users", "cannot be divided")
+        self.refused(self.shared({"sessions": 2}), "/workloads/users/sessions", "too low")
+        crash = {"at": "1s", "crash": {"target": "eu", "clients": True}}
+        self.refused(self.shared({}, faults=[crash]), "/workloads/users", "cannot move")
+
+
 class Refusals(Case):
     def test_a_caller_without_a_single_region(self):
         front = {"model": "microservice", "upstream": "api"}
@@ -143,11 +193,6 @@ class Refusals(Case):
         self.refused(design({"api": {**SERVER, "per_region": 3}}), "/services/api/per_region")
         self.refused(design({"api": {**SERVER, "on": "moon"}}), "/services/api/on", "no region")
         self.refused(design({"api": SERVER, "api-eu": {"threads": -1}}), "/services/api-eu/threads")
-
-    def test_a_workload_in_several_regions(self):
-        self.refused({**design({"api": SERVER}), "workloads": {"users": {"target": "api"}}},
-                     "/workloads/users/target",
-                     "write a workload for each region")
 
 
 if __name__ == "__main__":
