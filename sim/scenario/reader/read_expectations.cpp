@@ -55,6 +55,7 @@ class ExpectationReader {
   Expectation read(const Located& at) const {
     Expectation expectation;
     ObjectReader object(reading_, at);
+    object.take("conditions");
     take_text(object, "metric", expectation.metric);
     take_text(object, "check", expectation.check);
     read_subject(object, expectation);
@@ -262,8 +263,7 @@ class ExpectationReader {
   std::vector<std::string> subjects_;
 };
 
-/// An expectation that names conditions is read in the cells of those conditions, without the
-/// names.
+/// An expectation that names conditions is read only in their cells, where a study sets "all".
 void check_conditions(Reading& reading, ObjectReader& root, const Located& expectation) {
   const Located names{&expectation.value->at("conditions"),
                       pointer_to(expectation.pointer, "conditions")};
@@ -293,7 +293,7 @@ void read_expectations(Reading& reading, ObjectReader& root) {
   for (std::size_t i = 0; i < at->value->size(); ++i) {
     const Located here{&(*at->value)[i], pointer_to(at->pointer, i)};
     if (!reading.is_object(here, "an expectation (as in {\"check\": \"linearizable\"})")) continue;
-    if (here.value->contains("conditions")) {
+    if (here.value->value("conditions", Json("all")) != "all") {
       check_conditions(reading, root, here);
     } else if (!read_resilience_expectation(reading, here)) {
       reading.scenario.expectations.push_back(reader.read(here));

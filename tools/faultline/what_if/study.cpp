@@ -57,14 +57,14 @@ Variant condition_named(const std::string& text) {
   return {fmt::format("{}", fmt::join(edits, ", ")), edits};
 }
 
-/// Adds the edits that make the file's expectations for this condition plain ones.
+/// Adds the edits that put the file's expectations for this condition in force.
 void add_expectations(Edits& edits, const Variant& design, const Variant& condition) {
   if (std::ranges::contains(edits, "/expect", name_of_edit)) return;
   for (std::size_t i = 0; i < design.expect.size(); ++i) {
     const Json& names = member_at(design.expect[i], {"conditions"});
     if (std::ranges::contains(names, Json(condition.name)) ||
         (condition.edits.empty() && std::ranges::contains(names, Json("normal"))))
-      edits.push_back(fmt::format("/expect/{}/conditions=null", i));
+      edits.push_back(fmt::format("/expect/{}/conditions=all", i));
   }
 }
 
