@@ -57,6 +57,7 @@
 #include "tools/faultline/commands/starters.hpp"
 #include "tools/faultline/commands/stream.hpp"
 #include "tools/faultline/commands/study.hpp"
+#include "tools/faultline/commands/study_output.hpp"
 #include "tools/faultline/commands/sweep/frontier.hpp"
 #include "tools/faultline/commands/sweep/query.hpp"
 #include "tools/faultline/commands/sweep/sweep.hpp"

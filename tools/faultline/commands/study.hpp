@@ -11,8 +11,6 @@ namespace faultline {
 
 /// Whether the options give conditions or rows, name a study, or ask for a table as a file.
 bool asks_for_study(const RunOptions& options);
-/// Whether --out names a file of Markdown, CSV or JUnit, and not a folder.
-bool writes_table(const RunOptions& options);
 /// For the commands that take the scenario of a study's file as it is.
 void warn_of_unused_study(const std::vector<std::string>& words);
 int study_command(const RunOptions& options);
