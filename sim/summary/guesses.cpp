@@ -142,7 +142,7 @@ void add_guesses(Json& result, const Scenario& scenario) {
   for (const char* key : {"resources", "bottlenecks"}) {
     for (Json& of_phase : result[key]) {
       for (Json& entry : of_phase) {
-        const Names open =
+        const summary::Names open =
             marker.behind(string_at(entry, {"resource"}), string_at(entry, {"of"}),
                           string_at(entry, {entry.contains("calls") ? "calls" : "to"}));
         if (!open.empty()) entry["rests_on"] = open;
