@@ -85,7 +85,7 @@ test('every view lists declared metrics', () => {
     readFileSync(new URL('../../../tools/report/metrics.json', import.meta.url), 'utf8'),
   );
   // These views also name metrics that models declare.
-  const {losses, box, for_people: forPeople, ...builtIn} = views;
+  const {losses, box, study, for_people: forPeople, ...builtIn} = views;
   const folder = new URL('../../../models/', import.meta.url).pathname;
   const sources = readdirSync(folder, {recursive: true})
     .filter((name) => /\.[ch]pp$/.test(name))
@@ -93,7 +93,7 @@ test('every view lists declared metrics', () => {
     .join();
   const undeclared = [
     ...Object.values(builtIn).flat(),
-    ...[...losses, ...box, ...forPeople].filter(
+    ...[...losses, ...box, ...study, ...forPeople].filter(
       (path) => !(path in replicas || sources.includes(`"${path}"`)),
     ),
   ].filter((path) => !(path in workload) && !(path in service));

@@ -177,10 +177,10 @@ class FaultsAndChanges(ProgramCase):
             self.assertLess(clients(result)["latency"]["max"], 0.02)
             self.assertAlmostEqual(store(result)["replication_lag_mean"], 2, delta=0.05)
 
-    def test_a_sweep_of_lag_keeps_its_column(self):
+    def test_a_sweep_of_lag_names_its_column_so(self):
         output("sweep", *"postgres --vary lag=1s,2s --load 5 --duration 3s --trials 2".split(),
                "--out", "s", "--no-report")
-        self.assertIn("ship_delay", output("query", "s", "SELECT name FROM parameters"))
+        self.assertIn("lag", output("query", "s", "SELECT name FROM parameters").split())
 
     def test_load_and_flush_on_a_file(self):
         write("s.json", {"duration": "12s", "warmup": "0s", "services": {
