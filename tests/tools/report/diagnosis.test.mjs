@@ -84,11 +84,12 @@ test('every view lists declared metrics', () => {
   const {views, workload, service, replicas} = JSON.parse(
     readFileSync(new URL('../../../tools/report/metrics.json', import.meta.url), 'utf8'),
   );
-  // These views also name metrics that models declare.
+  // These views also name metrics that models declare, alone or in common.
   const {losses, box, study, for_people: forPeople, ...builtIn} = views;
   const folder = new URL('../../../models/', import.meta.url).pathname;
   const sources = readdirSync(folder, {recursive: true})
     .filter((name) => /\.[ch]pp$/.test(name))
+    .concat('../sim/model/event_kind.hpp')
     .map((name) => readFileSync(folder + name, 'utf8'))
     .join();
   const undeclared = [
