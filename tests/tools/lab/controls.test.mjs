@@ -242,7 +242,7 @@ test("compare opens two designs side by side, with the terminal's numbers", asyn
 test('a study shows its table, and opens its cells', async () => {
   await type('compare etcd raft redis --under crash=leader --load 20/s');
   const sheet = page.getByRole('dialog', {name: 'Comparison'});
-  await sheet.getByRole('cell', {name: 'longest outage'}).waitFor();
+  await sheet.getByRole('cell', {name: 'longest outage'}).nth(1).waitFor();
   await shoot('study');
   await button('Open etcd beside raft under crash=leader').click();
   await page.getByRole('region', {name: 'raft'}).waitFor();
