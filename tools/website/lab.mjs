@@ -13,7 +13,7 @@ import {generatedModules, hashOf, tools} from '../lab/server/page.mjs';
 
 const [program, moduleFolder, out] = process.argv.slice(2);
 
-// Every visitor downloads the inlined fonts, so the system's serve for rare letters and symbols.
+// The one file has all of its fonts inline, so the system's serve for rare letters and symbols.
 const rareFonts = /@font-face \{[^}]*inter-(cyrillic-ext|greek-ext|extra)-[^}]*\}/g;
 
 /** @type {import('esbuild').Plugin} Replaces the modules that need a server or a build. */
@@ -36,7 +36,10 @@ const replacements = {
   },
 };
 
-/** @param {string} entry below tools/lab @param {import('esbuild').BuildOptions} [options] */
+/**
+ * Returns the code, and writes the fonts that it refers to.
+ * @param {string} entry below tools/lab @param {import('esbuild').BuildOptions} [options]
+ */
 async function bundle(entry, options) {
   const {outputFiles = []} = await build({
     entryPoints: [join(tools, 'lab', entry)],
@@ -50,7 +53,9 @@ async function bundle(entry, options) {
     write: false,
     ...options,
   });
-  return outputFiles[0].text;
+  const isFont = (/** @type {{path: string}} */ file) => file.path.endsWith('.woff2');
+  for (const {path, contents} of outputFiles.filter(isFont)) writeFileSync(path, contents);
+  return outputFiles.filter((file) => !isFont(file))[0].text;
 }
 
 /** The gallery's scenarios and the files that they read, by id. */
@@ -84,11 +89,10 @@ const downloads = Object.entries({
 }).map(([name, content]) => ({name, packed: gzipped(content)}));
 const script = await bundle('static/main.mjs');
 if (/<!--|<\/?script/i.test(script)) throw new Error('The script cannot stand inside a page.');
-const style = await bundle('page/lab.css');
 const icon = readFileSync(join(tools, 'lab/page/icon.svg'), 'base64');
 
-/** @param {string} head @param {string} [body] */
-function page(head, body = '') {
+/** @param {string} style @param {string} head @param {string} body */
+function page(style, head, body) {
   const policy = contentPolicy(hashOf(script), true);
   return readFileSync(join(tools, 'lab/page/index.html'), 'utf8').replace(
     /<link rel="icon"[^]*<\/head>([^]*)<\/body>/,
@@ -107,11 +111,17 @@ for (const {name, packed} of downloads) writeFileSync(join(out, name), packed);
 writeFileSync(join(out, 'lab.js'), script);
 const withoutServer =
   '<p>Without a web server, open <a href="faultline.html">faultline.html</a>.</p>';
+// A browser then fetches only the fonts of the letters that it shows.
+const style = await bundle('page/lab.css', {loader: {'.woff2': 'file'}, outdir: out});
 writeFileSync(
   join(out, 'index.html'),
-  page('<script type="module" src="lab.js"></script>', withoutServer),
+  page(style, '<script type="module" src="lab.js"></script>', withoutServer),
 );
 writeFileSync(
   join(out, 'faultline.html'),
-  page('', `${embedded.join('\n')}<script type="module">${script}</script>`),
+  page(
+    await bundle('page/lab.css'),
+    '',
+    `${embedded.join('\n')}<script type="module">${script}</script>`,
+  ),
 );

@@ -12,7 +12,7 @@ export async function eventually(read, expected, message) {
     if (polls > 0) await sleep(50);
     found = await read().catch((error) => error.message);
   }
-  assert.deepEqual(found, expected, message && `${message}\nfound ${JSON.stringify(found)}`);
+  assert.deepEqual(found, expected, `${message ?? 'the page'}\nfound ${JSON.stringify(found)}`);
 }
 
 export class Tab {
@@ -63,7 +63,9 @@ export class Tab {
   }
 
   async rename(name) {
-    await this.nameField().fill(name);
+    // In Firefox, Enter sends no change event after fill().
+    await this.nameField().selectText();
+    await this.nameField().pressSequentially(name);
     await this.nameField().press('Enter');
   }
 

@@ -19,7 +19,7 @@ export const contentPolicy = (scriptHash, isBundled = false) =>
     "style-src 'self' 'unsafe-inline'",
     "img-src 'self' data: blob:",
     ...(isBundled
-      ? ['font-src data:', "connect-src 'self' data:", 'worker-src blob:']
+      ? ["font-src 'self' data:", "connect-src 'self' data:", 'worker-src blob:']
       : ["font-src 'self'", "connect-src 'self'"]),
     "base-uri 'none'",
     "form-action 'none'",
