@@ -6,6 +6,7 @@
 #include <map>
 #include <string_view>
 #include <utility>
+#include <variant>
 
 #include "sim/core/cold_sort.hpp"
 #include "sim/model/leader_events.hpp"
@@ -14,6 +15,27 @@
 
 namespace faultline {
 namespace {
+
+/// Whether all consumers were down for about as long as the lag grew. Nothing else then caused it.
+bool is_lag_of_downtime(const Run& run, const Episode& episode) {
+  constexpr double max_excess = 1.1;
+  const std::optional<FaultSpan>& fault = episode.trigger.fault;
+  if (episode.symptom.kind != Symptom::Kind::lag || !fault ||
+      !std::holds_alternative<CrashFault>(run.scenario().faults[fault->fault].fault))
+    return false;
+  const Service& service = *run.services()[episode.of];
+  const auto is_own = [&](const std::string& node) {
+    return node.starts_with(service.name() + "/");
+  };
+  const auto took_all = [&](const Strike& strike) {
+    return run.spans()[strike.span].fault == fault->fault &&
+           std::cmp_equal(std::ranges::count_if(strike.nodes, is_own),
+                          service.size() - service.settings().spare);
+  };
+  return std::ranges::any_of(run.strikes(), took_all) &&
+         episode.symptom.value <=
+             max_excess * seconds(std::min(fault->to, run.end()) - fault->from);
+}
 
 bool may_retry(const WorkloadSettings& workload) {
   return workload.retry.attempts > 1 || std::ranges::any_of(workload.later, [](const auto& later) {
@@ -116,6 +138,7 @@ std::vector<bool> services_concerned(const Scenario& scenario, OwnerId of) {
 
 std::vector<ReasonLog::Entry> find_changes(const Evidence& evidence, const Episode& episode) {
   const Run& run = evidence.run;
+  if (is_lag_of_downtime(run, episode)) return {};
   const std::vector<bool> concerned = services_concerned(run.scenario(), episode.of);
   const Trigger& trigger = episode.trigger;
   // What ends an outage may come a timeout after the start of the last request that failed.

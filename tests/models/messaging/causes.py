@@ -195,6 +195,16 @@ class Redeliveries(Case):
         self.assert_reason(scenario(broker, busy, faults=self.CRASH), "a consumer crashed")
         self.assert_reason(scenario(broker, {**busy, "failure_fraction": 0.1}), "processing failed")
 
+    def test_hidden_messages_explain_a_lag_only_if_it_outlasts_the_crash(self):
+        # The only consumer has some messages in hand, which stay hidden for 6 s.
+        for downtime, lag, settings in [("12s", 12, []), ("1s", 6, ["visibility_timeout"])]:
+            design = scenario(queue(delivery="pull", visibility_timeout="6s"),
+                              {"concurrency": 40, "wait": "100ms"}, duration="30s",
+                              faults=[{"at": "5s", "crash": "w", "for": downtime}])
+            episode = result_of(design)["diagnosis"]["episodes"][0]
+            self.assertAlmostEqual(episode["symptom"]["value"], lag, delta=0.5)
+            self.assertEqual([each["setting"] for each in episode["events"]], settings)
+
     def test_repeated_work_without_duplicates_is_a_finding(self):
         # Half of the attempts fail.
         result = result_of(scenario(queue(), {"failure_fraction": 0.5}))
