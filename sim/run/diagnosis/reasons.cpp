@@ -4,6 +4,7 @@
 #include <chrono>
 #include <cmath>
 #include <map>
+#include <set>
 #include <string_view>
 #include <utility>
 #include <variant>
@@ -11,6 +12,7 @@
 #include "sim/core/cold_sort.hpp"
 #include "sim/model/leader_events.hpp"
 #include "sim/run/diagnosis/limits.hpp"
+#include "sim/run/diagnosis/routes.hpp"
 #include "sim/run/diagnosis/triggers.hpp"
 
 namespace faultline {
@@ -24,17 +26,12 @@ bool is_lag_of_downtime(const Run& run, const Episode& episode) {
       !std::holds_alternative<CrashFault>(run.scenario().faults[fault->fault].fault))
     return false;
   const Service& service = *run.services()[episode.of];
-  const auto is_own = [&](const std::string& node) {
-    return node.starts_with(service.name() + "/");
-  };
-  const auto took_all = [&](const Strike& strike) {
-    return run.spans()[strike.span].fault == fault->fault &&
-           std::cmp_equal(std::ranges::count_if(strike.nodes, is_own),
-                          service.size() - service.settings().spare);
-  };
-  return std::ranges::any_of(run.strikes(), took_all) &&
-         episode.symptom.value <=
-             max_excess * seconds(std::min(fault->to, run.end()) - fault->from);
+  const std::set<EndpointId> struck = struck_nodes(run, *fault);
+  for (std::size_t i = 0; i < service.size() - service.settings().spare; ++i) {
+    if (!struck.contains(service.endpoint(i).id())) return false;
+  }
+  return episode.symptom.value <=
+         max_excess * seconds(std::min(fault->to, run.end()) - fault->from);
 }
 
 bool may_retry(const WorkloadSettings& workload) {

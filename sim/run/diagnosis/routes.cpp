@@ -10,9 +10,7 @@
 #include "sim/run/diagnosis/reigns.hpp"
 
 namespace faultline {
-namespace {
 
-/// Returns the nodes whose own requests a fault delays or fails. A partition strikes no node.
 std::set<EndpointId> struck_nodes(const Run& run, const FaultSpan& span) {
   std::vector<NodeRef> nodes;
   std::vector<HostId> hosts;
@@ -29,7 +27,9 @@ std::set<EndpointId> struck_nodes(const Run& run, const FaultSpan& span) {
       },
       kind);
   for (const Strike& each : run.strikes()) {
-    if (&run.spans()[each.span] == &span) names.insert(each.nodes.begin(), each.nodes.end());
+    const FaultSpan& own = run.spans()[each.span];
+    if (own.fault == span.fault && own.from == span.from)
+      names.insert(each.nodes.begin(), each.nodes.end());
   }
   std::set<EndpointId> struck;
   for (const NodeRef each : nodes)
@@ -43,6 +43,8 @@ std::set<EndpointId> struck_nodes(const Run& run, const FaultSpan& span) {
   }
   return struck;
 }
+
+namespace {
 
 class RouteSampler {
   using enum RouteTag::Kind;

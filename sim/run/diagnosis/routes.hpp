@@ -6,6 +6,7 @@
 #pragma once
 
 #include <cstdint>
+#include <set>
 #include <vector>
 
 #include "sim/run/diagnosis/evidence.hpp"
@@ -24,6 +25,9 @@ struct RouteSample {
   std::vector<RouteTag> tags;
   std::vector<RoutedRequest> requests;  ///< They ascend by latency.
 };
+
+/// Returns the nodes whose own requests a fault delays or fails. A partition strikes no node.
+std::set<EndpointId> struck_nodes(const Run& run, const FaultSpan& span);
 
 RouteSample sample_routes(const Evidence& evidence, std::uint16_t workload, TimeWindow time);
 

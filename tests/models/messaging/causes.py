@@ -197,10 +197,12 @@ class Redeliveries(Case):
 
     def test_hidden_messages_explain_a_lag_only_if_it_outlasts_the_crash(self):
         # The only consumer has some messages in hand, which stay hidden for 6 s.
-        for downtime, lag, settings in [("12s", 12, []), ("1s", 6, ["visibility_timeout"])]:
+        for target, downtime, lag, settings in [("w", "12s", 12, []), ("w/0", "12s", 12, []),
+                                                ("dc/w", "12s", 12, []),
+                                                ("w", "1s", 6, ["visibility_timeout"])]:
             design = scenario(queue(delivery="pull", visibility_timeout="6s"),
                               {"concurrency": 40, "wait": "100ms"}, duration="30s",
-                              faults=[{"at": "5s", "crash": "w", "for": downtime}])
+                              faults=[{"at": "5s", "crash": target, "for": downtime}])
             episode = result_of(design)["diagnosis"]["episodes"][0]
             self.assertAlmostEqual(episode["symptom"]["value"], lag, delta=0.5)
             self.assertEqual([each["setting"] for each in episode["events"]], settings)
