@@ -212,7 +212,8 @@ class EpisodeWording {
     if (episode_.outage_elsewhere > 1) return "";
     if (errors_ && !symptom_.kinds.empty() && symptom_.kinds[0] != "put" &&
         symptom_.kinds[0] != "get")
-      return fmt::format(" ({} of all requests failed)", wording::whole_percent(symptom_.value));
+      return fmt::format(" ({} of all requests failed meanwhile)",
+                         wording::whole_percent(symptom_.value));
     if (narrow && symptom_.full_outage > 1)
       return fmt::format(" (of all requests: {})", wording::duration(symptom_.full_outage));
     const auto& [length, share] = symptom_.partial_before;

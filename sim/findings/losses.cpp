@@ -155,6 +155,11 @@ LostUpdates lost_updates_in(const Summary& run) {
   if (!losers.empty()) all.example = losers[0]->examples("lost_update");
   all.because = run.isolation("loses_because");
   for (const Service& each : run.services) {
+    if (all.because.empty() && each.all().numbers("conflicts") > 0)
+      all.because = fmt::format(
+          "nothing made the read and the write atomic across the replicas of {}, which accept "
+          "writes independently",
+          each.name);
     if (!(each.all().numbers("late_writes") > 0)) continue;
     all.because = fmt::format(
         "the lock had expired (ttl) before {} sent {}, and no fencing token was checked (fencing)",

@@ -130,9 +130,10 @@ struct Workload {
   Keyed<Intervals> intervals;  ///< The confidence intervals within one run are by phase.
   Measured ended_at, deadline;
   bool closed_loop = false;
+  Names read_endpoints;
   Keyed<std::string> examples;  ///< It has a clause for each anomaly of its transactions.
   FAULTLINE_FIELDS(target, phases, outages, recoveries, timeline, latency_by_hop, intervals,
-                   ended_at, deadline, closed_loop, examples)
+                   ended_at, deadline, closed_loop, read_endpoints, examples)
 
   const Requests& all() const { return phases["all"]; }
   const Requests& before() const { return phases["before"]; }

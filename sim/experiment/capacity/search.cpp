@@ -43,6 +43,7 @@ class Search {
     if (may_shorten_) size_probes(light);
     has_objectives_ = true;
     close_brackets(1, 1);
+    if (options_.is_rough) return;
     confirm();
     const Bracket first = bracket_of(1);
     if (first.met == nullptr) return;

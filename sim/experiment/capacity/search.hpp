@@ -16,7 +16,8 @@ namespace faultline::capacity {
 
 struct SearchOptions {
   std::optional<std::size_t> trials;  ///< by default 3, and 7 if those disagree
-  std::optional<double> max_load;     ///< requests a second
+  std::optional<double> max_load{};   ///< requests a second
+  bool is_rough = false;              ///< It ends with the first bracket, which no run confirms.
 };
 
 /// Without `max_load`, the load rises until a run has this many operations.

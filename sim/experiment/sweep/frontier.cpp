@@ -159,7 +159,7 @@ std::optional<std::uint64_t> sum_of(const std::vector<Trial>& trials,
 }
 
 /// The interval of a share from the operations that it is of; nothing if the figure is none.
-std::optional<Estimate> estimate_from_counts(const MetricRef& figure,
+std::optional<Estimate> estimate_from_counts(const NamedMetric& figure,
                                              const std::vector<Trial>& trials, double confidence) {
   const Json::json_pointer at(figure.pointer);
   const Json::json_pointer of = at.parent_pointer();
@@ -200,7 +200,7 @@ struct RequestCounts {
 };
 
 /// None if the figure is no workload's latency.
-RequestCounts requests_behind(const MetricRef& figure, const Trial& trial) {
+RequestCounts requests_behind(const NamedMetric& figure, const Trial& trial) {
   const auto latency = Json::json_pointer(figure.pointer).parent_pointer();
   if (!figure.pointer.starts_with("/workloads/") || latency.back() != "latency") return {};
   const auto count = [&](const char* name) -> std::uint64_t {
@@ -210,7 +210,7 @@ RequestCounts requests_behind(const MetricRef& figure, const Trial& trial) {
   return {count("operations"), count("ok") + count("degraded")};
 }
 
-Latencies latencies_behind(const MetricRef& figure, const Trial& trial) {
+Latencies latencies_behind(const NamedMetric& figure, const Trial& trial) {
   return trial.latencies(Json::json_pointer(figure.pointer).parent_pointer().to_string());
 }
 
@@ -259,7 +259,7 @@ FrontierVerdict judge_share_in_time(const FrontierBound& bound, double quantile,
 
 /// Whether, in some trial, the figure's workload ended before its phase did. The figures of a
 /// service depend on all workloads.
-bool is_cut_short(const MetricRef& figure, const std::vector<Trial>& trials) {
+bool is_cut_short(const NamedMetric& figure, const std::vector<Trial>& trials) {
   const auto steps = *steps_of(figure.pointer);  // kind, subject, "phases", phase, ...
   for (const Trial& trial : trials) {
     for (const auto& [name, workload] : trial.measured["workloads"].items()) {
@@ -273,7 +273,7 @@ bool is_cut_short(const MetricRef& figure, const std::vector<Trial>& trials) {
 
 }  // namespace
 
-std::optional<Estimate> estimate_of_figure(const MetricRef& figure,
+std::optional<Estimate> estimate_of_figure(const NamedMetric& figure,
                                            const std::vector<Trial>& trials, double confidence,
                                            PooledLatencies* pool) {
   auto estimate = estimate_of(pointers_to(trials), figure.pointer, pool, confidence);
@@ -285,7 +285,7 @@ std::optional<Estimate> estimate_of_figure(const MetricRef& figure,
   return estimate;
 }
 
-double share_unanswered(const MetricRef& figure, const std::vector<Trial>& trials) {
+double share_unanswered(const NamedMetric& figure, const std::vector<Trial>& trials) {
   RequestCounts sum;
   for (const Trial& trial : trials) {
     const RequestCounts counts = requests_behind(figure, trial);

@@ -35,7 +35,7 @@ namespace faultline {
 /// What a point has to keep.
 struct FrontierBound {
   std::string text;
-  MetricRef figure;
+  NamedMetric figure;
   bool below = true;  ///< else above
   double bound = 0;   ///< base units
 };
@@ -47,8 +47,8 @@ struct FrontierCost {
     std::size_t axis = 0;
   };
   std::string text;
-  std::vector<Term> terms;          ///< empty if it is a figure
-  std::optional<MetricRef> figure;  ///< nothing if it is a sum
+  std::vector<Term> terms;            ///< empty if it is a figure
+  std::optional<NamedMetric> figure;  ///< nothing if it is a sum
 };
 
 enum class FrontierVerdict {
@@ -81,7 +81,7 @@ std::vector<std::uint64_t> frontier_looks(std::uint64_t first, std::uint64_t mos
 /// wider of that of the trials and Clopper and Pearson's of all operations together: trials that
 /// came out alike have no width, and a hundred operations that went well do not show that a
 /// thousand do.
-std::optional<Estimate> estimate_of_figure(const MetricRef& figure,
+std::optional<Estimate> estimate_of_figure(const NamedMetric& figure,
                                            const std::vector<Trial>& trials, double confidence,
                                            PooledLatencies* pool = nullptr);
 
@@ -93,7 +93,7 @@ std::optional<Estimate> estimate_of_bound(const FrontierBound& bound,
                                           PooledLatencies* pool = nullptr);
 
 /// Of a workload's latency: the share of its requests without an answer. 0 of any other figure.
-double share_unanswered(const MetricRef& figure, const std::vector<Trial>& trials);
+double share_unanswered(const NamedMetric& figure, const std::vector<Trial>& trials);
 
 /// What the trials of a point prove about the bounds. A figure that no trial has proves nothing.
 FrontierVerdict judge_point(const std::vector<FrontierBound>& bounds,

@@ -96,7 +96,8 @@ int FrontierSearch::search_by_bill() {
 }
 
 int FrontierSearch::search() {
-  const MetricRef* const first = question_.costs.size() == 1 ? question_.measured_cost() : nullptr;
+  const NamedMetric* const first =
+      question_.costs.size() == 1 ? question_.measured_cost() : nullptr;
   if (first != nullptr && first->pointer.starts_with("/workloads/") &&
       (first->metric == "cost.monthly" || first->metric == "cost.compute")) {
     return search_by_bill();
@@ -175,7 +176,7 @@ void FrontierSearch::look_at(std::uint64_t point, std::uint64_t number) {
   TriedPoint& tried = tried_[point];
   tried.verdict = judge_point(question_.bounds, trials, question_.confidence);
   tried.trials = number;
-  const auto note = [&](const std::string& text, const MetricRef& figure,
+  const auto note = [&](const std::string& text, const NamedMetric& figure,
                         const std::optional<Estimate>& estimate) {
     Json& json = tried.figures[text] = estimate_json(estimate);
     if (estimate && std::isinf(estimate->value)) json["value"] = nullptr;

@@ -19,7 +19,7 @@ struct FrontierQuestion {
   std::vector<std::uint64_t> looks;
   double confidence = usual_confidence;  ///< It is corrected for the number of intervals.
 
-  const MetricRef* measured_cost() const {
+  const NamedMetric* measured_cost() const {
     return costs.back().figure ? &*costs.back().figure : nullptr;
   }
 };

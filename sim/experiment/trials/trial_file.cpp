@@ -72,7 +72,8 @@ Json outline_of(const Json& result) {
   }
   for (const auto& [name, workload] : result["workloads"].items()) {
     outline["deadlines"][name] = workload["deadline"];
-    for (const char* key : {"target", "timeline", "latency_by_hop", "closed_loop"}) {
+    for (const char* key :
+         {"target", "timeline", "latency_by_hop", "closed_loop", "read_endpoints"}) {
       if (workload.contains(key)) outline["workloads"][name][key] = workload[key];
     }
   }

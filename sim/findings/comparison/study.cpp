@@ -1,6 +1,7 @@
 #include "sim/findings/comparison/study.hpp"
 
 #include <algorithm>
+#include <set>
 
 #include <fmt/ranges.h>
 
@@ -74,13 +75,13 @@ std::string condition_text(const StudiedCondition& condition, const Names& share
   if (const std::string faults = faults_text(condition); !faults.empty())
     own.insert(own.begin(), faults);
   if (own.empty()) return "";
-  // The study lengthens a run to fit its faults, and shares of the whole run depend on that.
-  return fmt::format("\"{}\": {}, run of {} s", condition.name, fmt::join(own, ", "),
+  return fmt::format("\"{}\": {}, run of {} s.", condition.name, fmt::join(own, ", "),
                      wording::number(condition.runs[0].summary.duration));
 }
 
 /// The first finding has the worst harm of any design, and the others those of the other designs.
-Findings findings_of_condition(const StudiedCondition& condition) {
+/// A harm that a design had under an earlier condition in the same words is `told` only once.
+Findings findings_of_condition(const StudiedCondition& condition, std::set<std::string>& told) {
   std::vector<std::pair<summary::RunHarm, const ComparedRun*>> worst;
   for (const ComparedRun& run : condition.runs) {
     const auto harms = harms_of(run.summary);
@@ -92,7 +93,7 @@ Findings findings_of_condition(const StudiedCondition& condition) {
   Findings found;
   for (const auto& [harm, run] : worst) {
     const Findings own = findings_of_harm(run->summary, harm);
-    if (own.empty()) continue;
+    if (own.empty() || !told.insert(run->name + own[0].text()).second) continue;
     Finding& each = found.emplace_back(own[0]);
     each.harm.all.front() =
         placed_in(fmt::format("{} under \"{}\"", run->name, condition.name), each.harm.all.front());
@@ -195,6 +196,7 @@ Page page_of_study(const Names& designs, const std::vector<StudiedCondition>& co
   const bool is_comparison = conditions.size() == 1 && !choice.is_made();
   Names texts;
   Names not_run;
+  std::set<std::string> told;
   for (const StudiedCondition& condition : conditions) {
     for (const auto& [design, why] : condition.missing)
       not_run.push_back(
@@ -211,23 +213,22 @@ Page page_of_study(const Names& designs, const std::vector<StudiedCondition>& co
     add_group(table, rows, designs, condition);
     if (!is_comparison) add_group(details, answer.table, designs, condition);
     texts.push_back(condition_text(condition, page.setup.phrases));
-    for (Finding each : findings_of_condition(condition)) {
+    for (Finding each : findings_of_condition(condition, told)) {
       each.is_detail |= !any_run(condition.runs, has_faults) && each.chart == "staleness";
       page.findings.push_back(each);
     }
   }
   std::erase(texts, "");
-  if (!texts.empty())
-    page.remarks.insert(page.remarks.begin(), fmt::format("{}.", fmt::join(texts, "; ")));
+  page.remarks.insert_range(page.remarks.begin(), texts);
   page.remarks.insert_range(page.remarks.begin(), not_run);
-  if (!is_comparison &&
-      std::ranges::any_of(setups, [](const auto& each) { return !each.faults.empty(); }))
-    table.notes.emplace_back(
-        "Shares and latencies are those of the worst phase, and counts those of the whole run.");
   page.tables = {table};
   if (!is_comparison) page.details = {details};
   add_objectives(page, designs, conditions);
   for (Table& each : page.tables) {
+    if ((!is_comparison || each.id == "objectives") &&
+        std::ranges::any_of(setups, [](const auto& setup) { return !setup.faults.empty(); }))
+      each.notes.emplace_back(
+          "Shares and latencies are those of the worst phase, and counts those of the whole run.");
     const auto has_mark = [](const Row& row) {
       return std::ranges::any_of(row.cells, &Cell::understated);
     };

@@ -109,10 +109,6 @@ void add_objectives(Page& page, const Names& designs,
   if (std::ranges::any_of(scores, &Score::unclear))
     table.notes.emplace_back(
         "? marks a bound within the confidence interval, or one that only some trials met.");
-  if (std::ranges::any_of(conditions, [](const auto& each) {
-        return !each.runs.empty() && !each.runs[0].summary.faults.empty();
-      }))
-    table.notes.emplace_back("An objective covers the whole run, unless it names a phase.");
   cold_sort(scores, {}, [](const Score& each) {
     return std::tuple(each.misses(), each.unclear, -static_cast<double>(each.met));
   });
@@ -124,6 +120,7 @@ void add_objectives(Page& page, const Names& designs,
     });
     if (!titles.empty()) misses.push_back(finding(MissedObjectives{score.design, titles}));
   }
+  for (Finding& each : page.findings) each.is_detail = true;
   page.findings.insert_range(page.findings.begin(), misses);
   page.tables.insert(page.tables.begin(), std::move(table));
 }

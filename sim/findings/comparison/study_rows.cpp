@@ -1,6 +1,8 @@
 #include "sim/findings/comparison/study_rows.hpp"
 
 #include <algorithm>
+#include <map>
+#include <ranges>
 
 #include "sim/core/lists.hpp"
 #include "sim/core/plain_text.hpp"
@@ -11,11 +13,6 @@
 namespace faultline::findings {
 namespace {
 
-/// Over the whole run, a share or a percentile would depend on the time allowed for recovery.
-bool is_taken_in_worst_phase(const std::string& path, const std::string& unit) {
-  return unit == "fraction" || unit == "rate" || path.starts_with("latency.");
-}
-
 Cell number_cell(const Measured& value, const std::string& path, const std::string& unit) {
   if (!value.known()) return {"-"};
   if (path.starts_with("cost.")) return range_cell(value, unit, wording::money);
@@ -25,19 +22,15 @@ Cell number_cell(const Measured& value, const std::string& path, const std::stri
   return cell;
 }
 
-/// Returns the phase with the lowest availability. If requests were served throughout, a latency
-/// is taken where it was highest.
-std::string worst_phase_of(const Summary& run, summary::MetricRef metric) {
-  const Workload& workload = run.workloads[metric.of];
-  if (metric.path == "stale_fraction") return workload.stalest_phase().name;
-  metric.phase = workload.worst_phase().name;
-  if (!metric.path.starts_with("latency.") || workload.worst_phase().availability < 0.999)
-    return metric.phase;
+/// Returns the phase in which `value_in` is worst, or "all" if the length of a run does not matter.
+std::string worst_phase_of(const Summary& run, const std::string& path, Unit unit,
+                           bool more_is_better, const auto& value_in) {
+  std::pair<double, std::string> worst{-INFINITY, "all"};
   for (const Summary::Phase& phase : run.phases) {
-    const summary::MetricRef other{metric.of, metric.path, phase.name, metric.kind, metric.region};
-    if (other.value_in(run) > metric.value_in(run)) metric = other;
+    const double harm = (more_is_better ? -1 : 1) * value_in(phase.name).value;
+    if (is_diluted_over_time(path, unit) && harm > worst.first) worst = {harm, phase.name};
   }
-  return metric.phase;
+  return worst.second;
 }
 
 /// An outage of one endpoint everywhere is also one in each region, and the other way round.
@@ -57,9 +50,17 @@ Measured longest_outage_of(const Workload& workload, const summary::MetricRef& m
 Cell workload_cell(const Summary& run, summary::MetricRef metric) {
   const Workload& workload = run.workloads[metric.of];
   const std::string& path = metric.path;
-  const std::string unit(name_of(unit_of_metric(path)));
-  if (path.starts_with("cost.")) metric.phase = run.billed_phase();
-  if (is_taken_in_worst_phase(path, unit)) metric.phase = worst_phase_of(run, metric);
+  const BuiltinMetric* const builtin = find_builtin_metric(path);
+  const Unit unit = unit_of_metric(path);
+  metric.phase =
+      path.starts_with("cost.")
+          ? run.billed_phase()
+          : worst_phase_of(run, path, unit,
+                           builtin != nullptr && builtin->better == MetricStyle::Better::more,
+                           [&](const std::string& phase) {
+                             metric.phase = phase;
+                             return metric.requests_in(run).numbers(path);
+                           });
   const Requests& requests = metric.requests_in(run);
   Measured value = requests.numbers(path);
   if (path == "outage.longest" && requests.operations > 0)
@@ -67,58 +68,71 @@ Cell workload_cell(const Summary& run, summary::MetricRef metric) {
         &requests == &workload.all() ? metric.value_in(run) : longest_outage_of(workload, metric);
   if (path == "recovery_time" && !value.known() && !workload.recoveries.empty())
     return {.text = "never", .tone = Tone::bad};
-  Cell cell = number_cell(value, path, unit);
+  Cell cell = number_cell(value, path, std::string(name_of(unit)));
   if (requests.understates(path)) mark_understated(cell);
   return cell;
 }
 
 Cell cell_of(const Summary& run, const summary::MetricRef& metric) {
-  if (metric.of.empty()) return number_cell(metric.value_in(run), metric.path, "none");
   if (run.workloads.contains(metric.of)) return workload_cell(run, metric);
   const Service& service = run.services[metric.of];
-  Cell cell = service_cell(run, service, "all", metric.path);
-  if (is_taken_in_worst_phase(metric.path, cell.unit))
-    cell = service_cell(run, service, run.workloads.front().worst_phase().name, metric.path);
+  const std::string path =
+      metric.region.empty() ? metric.path : "regions." + metric.region + "." + metric.path;
+  const summary::MetricStyle& style = service.metrics[path];
+  const std::string phase = worst_phase_of(
+      run, path, style.unit == "rate" ? Unit::rate : unit_of_metric(path), style.better == "more",
+      [&](const std::string& each) { return service.phases[each].numbers(path); });
+  const Cell cell = service_cell(run, service, phase, path);
   return cell.text.empty() ? Cell{"-"} : cell;
 }
 
-/// Returns the workloads, or else the services, that have the metric. An empty name stands for the
-/// sum of all services.
-Names subjects_in(const Summary& run, const std::string& path, const std::string& of) {
-  if (!of.empty()) return {of};
-  if (path == "lost_writes") return {""};
-  if (path.starts_with("cost.")) return {run.workloads.front().name};
-  if (std::ranges::contains(workload_metrics(), path) ||
-      run.workloads.front().all().numbers.contains(path))
-    return collect(run.workloads, &Workload::name);
-  Names found;
-  for (const Service& each : run.services) {
-    if (each.all().numbers.contains(path)) found.push_back(each.name);
-  }
-  return found;
+void add_paths(Names& paths, const std::string& scope, const Requests& requests) {
+  for (const auto& [path, value] : requests.numbers) paths.push_back(scope + path);
+  for (const std::string& path : scope.empty() ? workload_metrics() : grouped_metrics())
+    paths.push_back(scope + path);
+  for (const Requests& each : requests.kinds)
+    add_paths(paths, scope + "kinds." + each.name + ".", each);
+  for (const Requests& each : requests.regions)
+    add_paths(paths, "regions." + each.name + ".", each);
 }
 
-/// Returns the metric itself, and then the same for each region or endpoint that any run has.
-std::vector<summary::MetricRef> splits_of(const ComparedRuns& runs,
-                                          const summary::MetricRef& metric, const Names& by) {
-  const BuiltinMetric* const builtin = find_builtin_metric(metric.path);
-  Names regions;
-  Names kinds;
-  for (const ComparedRun& run : runs) {
-    for (const Workload& workload : run.summary.workloads) {
-      for (const Requests& each : workload.all().regions) add_once(regions, each.name);
-      for (const Requests& each : workload.all().kinds) add_once(kinds, each.name);
+/// A stored study has results, and no scenarios.
+MetricOwners metric_owners(const Summary& run) {
+  MetricOwners owners;
+  for (const Workload& workload : run.workloads) {
+    MetricOwner& owner = owners.emplace_back(workload.name);
+    add_paths(owner.paths, "", workload.all());
+    owner.regions = collect(workload.all().regions, &Requests::name);
+    owner.kinds = collect(workload.all().kinds, &Requests::name);
+    for (const std::string& kind : owner.kinds) {
+      if (kind == "get" || std::ranges::contains(workload.read_endpoints, kind))
+        owner.reads.push_back(kind);
+      else if (!is_one_of(kind, {"scan", "query", "insert", "read_modify_write", "transaction"}))
+        owner.writes.push_back(kind);
     }
   }
-  const auto splits = [&](const char* name, const Names& all, const std::string& given) {
-    return builtin != nullptr && builtin->grouped && given.empty() && all.size() > 1 &&
-                   std::ranges::contains(by, name)
-               ? all
+  for (const Service& each : run.services) {
+    // The parts of a service, such as its routers, have no rows of their own.
+    if (each.size != 0 || each.embedded)
+      owners.push_back({each.name, true, keys_in(each.all().numbers)});
+  }
+  return owners;
+}
+
+/// Returns the metric itself, and then the same for each region or endpoint of its workload.
+std::vector<summary::MetricRef> splits_of(const Summary& run, const summary::MetricRef& metric,
+                                          const Names& by) {
+  std::vector all{metric};
+  const BuiltinMetric* const builtin = find_builtin_metric(metric.path);
+  if (builtin == nullptr || !builtin->grouped || !run.workloads.contains(metric.of)) return all;
+  const Requests& requests = run.workloads[metric.of].all();
+  const auto splits = [&](const char* name, const auto& groups, const std::string& given) {
+    return given.empty() && groups.size() > 1 && std::ranges::contains(by, name)
+               ? collect(groups, &Requests::name)
                : Names{given};
   };
-  std::vector all{metric};
-  for (const std::string& kind : splits("endpoint", kinds, metric.kind)) {
-    for (const std::string& region : splits("region", regions, metric.region)) {
+  for (const std::string& kind : splits("endpoint", requests.kinds, metric.kind)) {
+    for (const std::string& region : splits("region", requests.regions, metric.region)) {
       if (kind != metric.kind || region != metric.region)
         all.push_back({metric.of, metric.path, metric.phase, kind, region});
     }
@@ -127,6 +141,16 @@ std::vector<summary::MetricRef> splits_of(const ComparedRuns& runs,
 }
 
 }  // namespace
+
+RegionalName regional_name(const Summary& run, const std::string& name) {
+  for (const Workload& workload : run.workloads) {
+    for (const Requests& region : workload.all().regions) {
+      if (name.ends_with("-" + region.name))
+        return {name.substr(0, name.size() - region.name.size() - 1), region.name};
+    }
+  }
+  return {name, ""};
+}
 
 summary::MetricRef split_path(const std::string& path) {
   summary::MetricRef metric{"", path};
@@ -179,33 +203,49 @@ Names usual_metrics(const std::vector<StudiedCondition>& conditions) {
 
 std::vector<Row> rows_of_metric(const ComparedRuns& runs, const std::string& metric,
                                 const Names& by) {
-  const std::size_t of_at = metric.find(" of ");
-  const std::string of = of_at == std::string::npos ? "" : metric.substr(of_at + 4);
-  const summary::MetricRef whole = split_path(expand_metric_alias(metric.substr(0, of_at)));
-  const auto own =
-      collect(runs, [&](const auto& run) { return subjects_in(run.summary, whole.path, of); });
+  const auto found = collect(
+      runs, [&](const auto& run) { return find_metric(metric_owners(run.summary), metric); });
   // Designs may give their one workload, or their one service with this metric, different names.
-  const bool has_one =
-      of.empty() && std::ranges::all_of(own, [](const Names& each) { return each.size() < 2; });
-  Names subjects;
-  for (const Names& names : own) {
-    for (const std::string& each : names) add_once(subjects, has_one ? "" : each);
+  bool is_named = false;
+  for (const auto& [run, own] : std::views::zip(runs, found)) {
+    for (const NamedMetric& each : own) {
+      is_named |= metric.ends_with(" of " + each.of) ||
+                  (metric != "lost_writes" && regional_name(run.summary, each.of).whole !=
+                                                  regional_name(run.summary, own[0].of).whole);
+    }
   }
   std::vector<Row> rows;
-  for (const std::string& subject : subjects) {
-    const bool is_workload =
-        any_run(runs, [&](const Summary& run) { return run.workloads.contains(subject); });
-    for (summary::MetricRef each : splits_of(runs, whole, by)) {
-      Row row{.title = title_of(each, is_workload ? subject : "", is_workload ? "" : subject),
-              .metric = whole.path};
-      if (whole.path.starts_with("cost.") && runs[0].summary.cost)
-        row.title += " (" + runs[0].summary.cost->currency + ")";
-      for (std::size_t i = 0; i < runs.size(); ++i) {
-        each.of = has_one && !own[i].empty() ? own[i][0] : subject;
-        row.cells.push_back(own[i].empty() ? Cell{"-"} : cell_of(runs[i].summary, each));
+  for (std::size_t i = 0; i < runs.size(); ++i) {
+    const Summary& run = runs[i].summary;
+    std::map<std::string, Measured> totals;
+    for (const NamedMetric& named : found[i]) {
+      const auto [whole, region] = regional_name(run, named.of);
+      const bool is_summed = metric == "lost_writes" ||
+                             (!region.empty() && !std::ranges::contains(by, "region") &&
+                              run.services[named.of].metrics[named.metric].type == "counter");
+      summary::MetricRef all = split_path(named.metric);
+      all.of = named.of;
+      for (summary::MetricRef each : splits_of(run, all, by)) {
+        Cell cell = cell_of(run, each);
+        if (each.region.empty() && !is_summed) each.region = region;
+        std::string title = title_of(each, is_named && !named.of_service ? whole : "",
+                                     is_named && named.of_service ? whole : "");
+        if (each.path.starts_with("cost.") && run.cost) title += " (" + run.cost->currency + ")";
+        if (is_summed) {
+          Measured& total = totals.try_emplace(title, 0).first->second;
+          total = total + run.services[named.of].all().numbers(each.path);
+          if (metric == "lost_writes") total = run.total(metric);
+          cell = number_cell(total, each.path, "none");
+          if (total > 0 && run.services[named.of].metrics[each.path].better == "less")
+            cell.tone = Tone::bad;
+        }
+        if (cell.text == "-") continue;
+        auto row = std::ranges::find(rows, title, &Row::title);
+        if (row == rows.end())
+          row = rows.insert(
+              row, {.title = title, .cells = {runs.size(), Cell{"-"}}, .metric = each.path});
+        row->cells[i] = cell;
       }
-      if (std::ranges::any_of(row.cells, [](const Cell& cell) { return cell.text != "-"; }))
-        rows.push_back(std::move(row));
     }
   }
   return rows;

@@ -8,6 +8,12 @@
 
 namespace faultline::findings {
 
+/// "api-eu-west-1" is the instance of "api" in "eu-west-1". Any other name has no region.
+struct RegionalName {
+  std::string whole, region;
+};
+RegionalName regional_name(const Summary& run, const std::string& name);
+
 /// The parts of a path such as "regions.eu-west-1.kinds.get.latency.p99". Each may be empty.
 summary::MetricRef split_path(const std::string& path);
 /// Returns "p99 of hold in eu-west-1". A `workload` or a `service` is named unless it is empty.
@@ -17,7 +23,7 @@ std::string title_of(const summary::MetricRef& metric, const std::string& worklo
 /// Returns the metrics that every condition shows if the user chose none: a few usual ones, and
 /// those that count a loss or a wrong answer in any cell.
 Names usual_metrics(const std::vector<StudiedCondition>& conditions);
-/// Returns the rows of one metric, which is "NAME" or "NAME of SUBJECT". `by` splits the requests.
+/// Returns the rows of one metric, as find_metric() reads it. `by` splits the requests.
 std::vector<Row> rows_of_metric(const ComparedRuns& runs, const std::string& metric,
                                 const Names& by);
 /// Returns the availability in the worst place, if some run served that place clearly less.

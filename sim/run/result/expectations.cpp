@@ -1,6 +1,7 @@
 #include "sim/run/result/expectations.hpp"
 
 #include <algorithm>
+#include <cmath>
 
 #include <fmt/format.h>
 
@@ -9,6 +10,7 @@
 #include "sim/run/result/caveats.hpp"
 #include "sim/run/result/extrapolation.hpp"
 #include "sim/run/result/verdicts.hpp"
+#include "sim/scenario/schema/metric_ref.hpp"
 
 namespace faultline {
 namespace {
@@ -183,9 +185,27 @@ Json judge_check(const Scenario& scenario, const Expectation& expectation, const
 
 }  // namespace
 
+std::string judged_phase(const Expectation& expectation, const Json& result) {
+  if (expectation.phase != worst_phase_name) return expectation.phase;
+  const char* kind = result["workloads"].contains(expectation.of) ? "workloads" : "services";
+  std::pair<double, std::string> least_room{INFINITY, "all"};
+  for (const auto& [phase, metrics] : result[kind][expectation.of]["phases"].items()) {
+    std::string why;
+    const Json* found = follow(metrics, expectation.metric, why);
+    if (found != nullptr && found->contains("value")) found = &(*found)["value"];
+    if (phase == "all" || found == nullptr || !found->is_number()) continue;
+    const double value = *found;
+    const double room = std::min(expectation.below.value_or(INFINITY) - value,
+                                 value - expectation.above.value_or(-INFINITY));
+    if (room < least_room.first) least_room = {room, phase};
+  }
+  return least_room.second;
+}
+
 Json judge_expectations(const Scenario& scenario, const Json& result, bool& all_met) {
   Json list = Json::array();
-  for (const Expectation& expectation : scenario.expectations) {
+  for (Expectation expectation : scenario.expectations) {
+    expectation.phase = judged_phase(expectation, result);
     Json entry = expectation.check.empty() ? judge_metric(expectation, result)
                                            : judge_check(scenario, expectation, result);
     if (entry["met"].get<bool>() && expectation.check != InvariantWatch::check_name) {

@@ -163,6 +163,7 @@ class Analyst {
                   analysis_);
     extrapolate(scenario_, analysis_);
     add_bill(run_, result);
+    add_capacity(result);
     result["expectations"] = judge_expectations(scenario_, result, analysis_.expectations_met);
     result["events"] = events();
     result["events_omitted"] = run_.recorder().events_dropped() + run_.recorder().events().size() -
@@ -175,6 +176,18 @@ class Analyst {
   }
 
  private:
+  /// Every workload has the load at which the design's busiest resource would saturate. A system
+  /// that already fails has another limit.
+  static void add_capacity(Json& result) {
+    for (Json& workload : result["workloads"]) {
+      for (auto& [phase, metrics] : workload["phases"].items()) {
+        const Json& limits = member_at(result, {"bottlenecks", phase});
+        const bool is_known = !limits.empty() && metrics["availability"] >= 0.9;
+        metrics["capacity"] = is_known ? member_at(limits[0], {"saturates_at"}) : Json();
+      }
+    }
+  }
+
   void add_recorded_series() {
     const auto names = collect(scenario_.services, &ServiceSettings::name);
     const Series& recorded = run_.recorder().series();
@@ -307,7 +320,6 @@ class Analyst {
       Json& figures = by_phase[phase_name(i)] = phase_json(tallies[i], length_until(end, i));
       outages_[workload].add_to_phase(figures, i);
       for (const auto& [kind, tally] : tallies[i].kinds) {
-        if (scenario_.workloads[workload].endpoints.empty()) break;
         figures["kinds"][std::string(name_of(kind))]["goodput"] =
             static_cast<double>(tallies[i].answers_by_kind[kind]) / length_until(end, i);
       }
@@ -339,6 +351,9 @@ class Analyst {
         {"ended_at", instant(cut_short.value_or(never))}};
     if (std::holds_alternative<ClosedLoop>(settings.arrivals))
       workloads_[name]["closed_loop"] = true;
+    for (const auto& each : settings.endpoints) {
+      if (each.safe) workloads_[name]["read_endpoints"].push_back(std::string(name_of(each.kind)));
+    }
     if (!crossed.write_skew_example.empty())
       workloads_[name]["examples"]["write_skew"] = crossed.write_skew_example;
     if (!crossed.lost_update_example.empty())

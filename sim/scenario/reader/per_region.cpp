@@ -2,6 +2,7 @@
 // each region ("api-eu-west-1"), and divides its workloads likewise, so a run knows nothing of it.
 #include <fmt/format.h>
 
+#include "sim/core/lists.hpp"
 #include "sim/core/plain_text.hpp"
 #include "sim/core/trimmed.hpp"
 #include "sim/scenario/json/overlay.hpp"
@@ -206,8 +207,16 @@ struct RegionalExpansion {
                         name = as_typed(member_at(filled[i], {key}));
       const char* const group =
           file.root()["workloads"].contains(name) && list == "expect" ? "/workloads" : "/services";
-      for (std::size_t index = i; const Instance& each : instances[pointer_to(group, name)]) {
+      const std::string metric = as_typed(member_at(filled[i], {"metric"}));
+      std::vector<Instance> meant = instances[pointer_to(group, name)];
+      prefer(meant, [&](const Instance& each) {
+        return metric.starts_with("regions." + each.region + ".") ||
+               metric.ends_with(" in " + each.region);
+      });
+      for (std::size_t index = i; const Instance& each : meant) {
         (root[list][index] = adapted(file.root()[list][i], "", each, at))[key] = each.name;
+        if (metric.ends_with(" of " + name))
+          root[list][index]["metric"] = metric.substr(0, metric.rfind(" of "));
         if (index != i) root[list][index].erase("label");
         origins[pointer_to("/" + list, std::exchange(index, root[list].size()))] = at;
       }

@@ -5,6 +5,7 @@
 #include <fmt/ranges.h>
 
 #include "sim/core/lists.hpp"
+#include "sim/scenario/json/standardized.hpp"
 #include "sim/scenario/prices/pricing.hpp"
 #include "sim/scenario/reader/reading.hpp"
 #include "sim/scenario/schema/metric_names.hpp"
@@ -48,6 +49,7 @@ class ExpectationReader {
  public:
   ExpectationReader(Reading& reading, std::optional<std::vector<std::string>> phases)
       : reading_(reading), phases_(std::move(phases)) {
+    if (phases_) phases_->emplace_back(worst_phase_name);
     for (const auto& workload : reading.scenario.workloads) subjects_.push_back(workload.name);
     for (const auto& service : reading.scenario.services) subjects_.push_back(service.name);
   }
@@ -89,12 +91,24 @@ class ExpectationReader {
           !reading_.scenario.services.empty()) {
         check_known(reading_, "workload or service", expectation.of, subjects_, object.at("of"));
       }
-    } else if (workloads.size() == 1 ||
-               (!workloads.empty() && is_cost_metric(expectation.metric))) {
-      expectation.of = workloads.front().name;
+      return;
+    }
+    std::vector<std::string> meant;
+    for (const NamedMetric& each : find_metric(owners_, expectation.metric))
+      add_once(meant, each.of);
+    if (meant.empty()) meant = collect(workloads, &WorkloadSettings::name);
+    // An entry with the settings of one regional instance is no further subject.
+    for (const std::string& region : reading_.scenario.topology.regions) {
+      if (!meant.empty() && has_per_region(reading_.document.root()))
+        std::erase(meant, meant.front() + "-" + region);
+    }
+    if (meant.size() == 1) {
+      expectation.of = meant.front();
       reading_.fill(object.at("of"), expectation.of);
-    } else if (!workloads.empty()) {
-      reading_.problem(object.pointer(), "the expectation needs \"of\" (a workload or a service)");
+    } else if (!meant.empty()) {
+      reading_.problem(object.pointer(),
+                       fmt::format(R"(the expectation needs "of" (a workload or a service: {}))",
+                                   fmt::join(meant, ", ")));
     }
   }
 
@@ -198,8 +212,9 @@ class ExpectationReader {
     if (!of_workload && !of_service) return false;  // a problem of its own
     const Json limit = written.value("below", written.value("above", Json()));
     const auto found =
-        find_metric(scenario, expectation.metric, expectation.of, "all", shown_value(limit));
+        find_metric(owners_, expectation.metric, expectation.of, "all", shown_value(limit));
     if (!found.empty()) {
+      if (found.size() > 1) reading_.problem(object.at("metric"), ambiguity_of(found));
       expectation.metric = found.front().metric;
       expectation.of = found.front().of;
       return true;
@@ -208,7 +223,7 @@ class ExpectationReader {
       return check_known(reading_, "metric", expectation.metric, cost_metrics(),
                          object.at("metric"));
     }
-    const auto known = metrics_of(scenario, expectation.of);
+    const auto& known = std::ranges::find(owners_, expectation.of, &MetricOwner::name)->paths;
     reading_.note_spelling(object.at("metric"), expectation.metric, known);
     const auto lacks_endpoints = [&](const ServiceSettings& each) {
       return (of_workload ? expectation.metric.starts_with("kinds.") : named(each)) &&
@@ -233,9 +248,10 @@ class ExpectationReader {
     } else if (take_text(object, "phase", expectation.phase) && phases_) {
       check_known(reading_, "phase", expectation.phase, *phases_, object.at("phase"));
     }
-    const bool of_design = is_cost_metric(expectation.metric) &&
-                           std::ranges::count(reading_.scenario.workloads, expectation.of,
-                                              &WorkloadSettings::name) > 0;
+    const bool of_design =
+        (is_cost_metric(expectation.metric) || expectation.metric == "capacity") &&
+        std::ranges::count(reading_.scenario.workloads, expectation.of, &WorkloadSettings::name) >
+            0;
     expectation.text =
         fmt::format("{} of {}", expectation.metric, of_design ? "the design" : expectation.of);
     if (expectation.phase != "all") expectation.text += ", " + expectation.phase;
@@ -261,6 +277,7 @@ class ExpectationReader {
   Reading& reading_;
   std::optional<std::vector<std::string>> phases_;
   std::vector<std::string> subjects_;
+  MetricOwners owners_ = metric_owners(reading_.scenario);
 };
 
 /// An expectation that names conditions is read only in their cells, where a study sets "all".

@@ -173,7 +173,7 @@ std::vector<std::string> all_workload_metrics(const std::vector<std::string>& re
         names.push_back("regions." + region + "." + names[i]);
     }
   }
-  for (std::size_t kind = operation_kinds; kind < known_operation_kinds(); ++kind) {
+  for (std::size_t kind = 0; kind < known_operation_kinds(); ++kind) {
     names.push_back(fmt::format("kinds.{}.goodput", name_of(static_cast<OperationKind>(kind))));
   }
   for (const std::string& metric : query_metrics()) names.push_back("kinds.query." + metric);

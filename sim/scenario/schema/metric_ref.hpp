@@ -1,4 +1,5 @@
-// Reads the name of a metric, wherever a user writes one. Aliases are data in metrics.json.
+// Reads the name of a metric, wherever a user writes one: in an expectation, a plot, a study or a
+// search. Aliases are data in metrics.json.
 #pragma once
 
 #include <string>
@@ -9,31 +10,54 @@
 namespace faultline {
 
 /// A metric of one workload or service in one phase.
-struct MetricRef {
+struct NamedMetric {
   std::string text;     ///< as the user wrote it
   std::string metric;   ///< its path within a phase, such as "latency.p99"
   std::string pointer;  ///< its place in a result
   Unit unit = Unit::none;
   std::string of{};
   std::string phase = "all";
+  bool of_service = false;
 };
+
+/// A workload or a service, as far as the names of its metrics depend on it.
+struct MetricOwner {
+  std::string name;
+  bool is_service = false;
+  std::vector<std::string> paths{};    ///< It has these metrics in a phase, apart from the bill.
+  std::vector<std::string> regions{};  ///< Its clients are there.
+  std::vector<std::string> kinds{};    ///< It sends these kinds of operation, or endpoints.
+  std::vector<std::string> reads{}, writes{};  ///< These kinds stand for "get" and "put".
+  const ServiceSettings* service = nullptr;    ///< Stored results have none.
+};
+using MetricOwners = std::vector<MetricOwner>;
+
+/// Returns the workloads, and then the services.
+MetricOwners metric_owners(const Scenario& scenario);
 
 /// The path that an alias stands for. Any other name is returned unchanged.
 std::string expand_metric_alias(const std::string& name);
 
-/// The paths of all metrics that a workload or service has in a phase, apart from the bill.
-std::vector<std::string> metrics_of(const Scenario& scenario, const std::string& subject);
+/// Reads `METRIC [of SUBJECT] [in REGION]`, where a subject is a workload, a service, an endpoint
+/// or a tenant. `of` limits it to one owner, or to a part of that service. Otherwise it is found
+/// for each workload, or else for each service. An alias wins over a path of the same name, unless
+/// that is a count and so is `bound`.
+std::vector<NamedMetric> find_metric(const MetricOwners& owners, const std::string& text,
+                                     const std::string& of = "", const std::string& phase = "all",
+                                     const std::string& bound = "");
 
-/// The metric `name` of `of`, or of a part of that service. Without `of`, it is found for each
-/// workload, or else for each service. A path wins over an alias of the same name, unless the path
-/// is a count and `bound` is a percentage.
-std::vector<MetricRef> find_metric(const Scenario& scenario, const std::string& name,
-                                   const std::string& of = "", const std::string& phase = "all",
-                                   const std::string& bound = "");
+/// Says that a name means the several metrics `found`, and how to name the first.
+std::string ambiguity_of(const std::vector<NamedMetric>& found);
 
-/// Reads `METRIC [of SUBJECT][, PHASE]`. Throws BadValue unless that names exactly one metric.
-MetricRef parse_metric(const std::string& text, const Scenario& scenario,
-                       const std::string& bound = "");
+/// Reads the same with `[, PHASE]`. Throws BadValue unless that names exactly one metric.
+NamedMetric parse_metric(const std::string& text, const Scenario& scenario,
+                         const std::string& bound = "");
+
+/// An expectation with this phase is judged where its metric is worst.
+inline constexpr const char* worst_phase_name = "worst";
+
+/// Whether a value over the whole run would depend on the time that is allowed for recovery.
+bool is_diluted_over_time(const std::string& path, Unit unit);
 
 /// "all", and the phases that follow from the scenario's faults.
 std::vector<std::string> planned_phases(const Scenario& scenario);

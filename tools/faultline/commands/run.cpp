@@ -262,13 +262,6 @@ int run_command(RunOptions options, bool comparing) {
     refuse("compare", "needs at least two scenarios (name another, or add --under)");
   }
   if (comparing) options.compared = options.scenarios;
-  if (comparing && !options.seed) {
-    // Common random numbers: all run with the seed of the first.
-    RunOptions first = options;
-    first.scenarios.resize(1);
-    first.quiet = true;
-    options.seed = read_all(first).front().seed;
-  }
   return RunCommand(options, comparing).run();
 }
 

@@ -28,8 +28,8 @@
 
 #include "tools/faultline/commands/plugins.hpp"
 #include "tools/faultline/terminal/console.hpp"
+#include "tools/faultline/what_if/grid.hpp"
 #include "tools/faultline/what_if/lists.hpp"
-#include "tools/faultline/what_if/question.hpp"
 
 namespace faultline {
 
@@ -176,26 +176,16 @@ std::vector<Scenario> read_all(const RunOptions& options, bool to_run,
                                std::vector<findings::PageSetup>* outlines) {
   std::vector<Scenario> scenarios;
   std::vector<Problem> problems;
-  std::vector<std::pair<std::string, what_if::Question>> questions;
-  double timer = 0;
-  for (const std::string& word : options.scenarios) {
+  what_if::Grid grid(options.compared);
+  for (const std::string& word : options.scenarios) grid.add(word, options.overrides);
+  const auto read = to_run ? read_scenario : read_stored_scenario;
+  grid.finish(options.seed, read);
+  for (what_if::GridCell& cell : grid.cells) {
+    for (const Problem& each : cell.problems) add_once(problems, each);
+    if (!cell.scenario) continue;
     try {
-      questions.emplace_back(word, what_if::Question(word, options.overrides, options.compared));
-      timer = std::max(timer, questions.back().second.timer());
-      if (!options.compared.empty())
-        questions.back().second.warn_of_unused_seed(questions.front().second);
-    } catch (const BadInput& error) {
-      std::ranges::copy_if(
-          error.problems(), std::back_inserter(problems),
-          [&](const Problem& each) { return std::ranges::count(problems, each) == 0; });
-    }
-  }
-  for (auto& [path, question] : questions) {
-    try {
-      question.finish(timer, options.seed);
-      Document document = question.document();
-      const auto read = to_run ? read_scenario : read_stored_scenario;
-      scenarios.push_back(read(document, registry(), folder_of_scenario(path)));
+      Document document = cell.question->document();
+      scenarios.push_back(std::move(*cell.scenario));
       for (const auto& axis : member_at(document.root(), {"sweep", "vary"}).items()) {
         if (axis.key().starts_with("--"))
           problems.push_back(
@@ -204,7 +194,7 @@ std::vector<Scenario> read_all(const RunOptions& options, bool to_run,
       }
       if (options.repeats() && has_resamples(scenarios.back().as_run)) {
         embed_resamples(document, scenarios.back());
-        scenarios.back() = read(document, registry(), folder_of_scenario(path));
+        scenarios.back() = read(document, registry(), folder_of_scenario(cell.question->word()));
       }
       try {
         if (to_run && scenarios.back().detect_warmup) pilot_of(scenarios.back(), 1);
@@ -216,10 +206,11 @@ std::vector<Scenario> read_all(const RunOptions& options, bool to_run,
     }
   }
   if (!problems.empty()) throw BadInput(std::move(problems));
-  for (const auto& [word, question] : questions) {
+  for (const what_if::GridCell& cell : grid.cells) {
+    const what_if::Question& question = cell.question.value();
     if (outlines != nullptr) outlines->push_back(question.outline(scenarios[outlines->size()]));
     if (!options.quiet && (outlines == nullptr || !options.has_short_screen()))
-      say_assumptions(word, question.assumptions(), "assumes");
+      say_assumptions(question.word(), question.assumptions(), "assumes");
   }
   return scenarios;
 }

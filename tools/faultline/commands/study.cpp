@@ -119,7 +119,8 @@ class StudyRunner {
     condition.missing.erase(design);
     condition.setups.push_back(cells_[row][column].setup);
     condition.runs.push_back({design, summary::read_summary(result)});
-    condition.objectives[design] = objectives_of(scenarios[i], result);
+    condition.objectives[design] =
+        objectives_of(scenarios[i], result, condition.runs.back().summary);
     cells.push_back({{"design", design},
                      {"condition", condition.name},
                      {"command", cells_[row][column].command()},
@@ -271,12 +272,9 @@ void warn_of_unused_study(const std::vector<std::string>& words) {
 
 void check_metrics(const summary::Names& metrics, const std::vector<Scenario>& scenarios) {
   for (const std::string& each : metrics) {
-    const std::size_t of_at = std::min(each.find(" of "), each.size());
     const auto has_it = [&](const Scenario& scenario) {
-      return !find_metric(scenario, each.substr(0, of_at),
-                          each.substr(std::min(of_at + 4, each.size())))
-                  .empty() &&
-             (scenario.pricing || !expand_metric_alias(each).starts_with("cost."));
+      const auto found = find_metric(metric_owners(scenario), each);
+      return !found.empty() && (scenario.pricing || !found[0].metric.starts_with("cost."));
     };
     try {
       if (std::ranges::none_of(scenarios, has_it)) parse_metric(each, scenarios.front());
@@ -316,9 +314,12 @@ int study_command(const RunOptions& options) {
 
   Json document = answer_document(runner.scenarios.front(), {}, {});
   document.erase("scenario");
+  document.update({{"description", runner.scenarios.front().description},
+                   {"seed", runner.scenarios.front().seed}});
   document.update({{"designs", collect(study.designs, &what_if::Variant::name)},
                    {"conditions", collect(study.conditions, &what_if::Variant::name)},
                    {"unmet", runner.unmet}});
+  for (const what_if::Variant& each : study.designs) document["edits"][each.name] = each.edits;
   document["cells"] = std::move(runner.cells);
   for (const findings::StudiedCondition& each : runner.conditions) {
     if (!each.missing.empty()) document["not_run"][each.name] = summary::json_of(each.missing);

@@ -1,12 +1,15 @@
 #include "tools/faultline/commands/study_cells.hpp"
 
 #include <algorithm>
+#include <ranges>
 
 #include <fmt/ranges.h>
 
 #include "sim/experiment/refuse.hpp"
 #include "sim/findings/comparison/study_rows.hpp"
 #include "sim/run/result/caveats.hpp"
+#include "sim/run/result/expectations.hpp"
+#include "sim/scenario/schema/metric_names.hpp"
 #include "sim/scenario/schema/metric_ref.hpp"
 #include "sim/summary/look_up.hpp"
 #include "sim/summary/read.hpp"
@@ -48,18 +51,24 @@ void describe_check(findings::Objective& objective, const Expectation& expectati
 }
 
 void describe_metric(findings::Objective& objective, const Expectation& expectation,
-                     const Scenario& scenario, const Json& result) {
-  const MetricRef metric =
-      find_metric(scenario, expectation.metric, expectation.of, expectation.phase).at(0);
-  const bool of_service = !result["workloads"].contains(metric.of);
-  const bool names_workload = !of_service && scenario.workloads.size() > 1;
-  objective.title =
-      findings::title_of(findings::split_path(metric.metric), names_workload ? metric.of : "",
-                         of_service ? metric.of : "");
+                     const std::string& whole, const Scenario& scenario, const Json& result,
+                     const summary::Summary& run) {
+  const auto service = std::ranges::find(scenario.services, expectation.of, &ServiceSettings::name);
+  const bool of_service = !run.workloads.contains(expectation.of);
+  const bool names_workload = !of_service && std::ranges::any_of(run.workloads, [&](auto& each) {
+    return findings::regional_name(run, each.name).whole != whole && each.name != whole;
+  });
+  objective.title = findings::title_of(findings::split_path(expectation.metric),
+                                       names_workload ? whole : "", of_service ? whole : "");
   // The path is a count, and the title of a study's usual row is that of the share.
-  if (metric.metric == "stale_reads") objective.title.insert(0, "number of ");
-  if (metric.phase != "all") objective.title += ", " + metric.phase;
-  objective.unit = name_of(metric.unit);
+  if (expectation.metric == "stale_reads") objective.title.insert(0, "number of ");
+  const bool is_worst = expectation.phase == worst_phase_name;
+  const Unit unit = unit_of_metric(expectation.metric, of_service ? &*service : nullptr);
+  if (expectation.phase != "all" && !is_worst) objective.title += ", " + expectation.phase;
+  if (expectation.phase == "all" && run.phases.size() > 1 &&
+      is_diluted_over_time(expectation.metric, unit))
+    objective.title += ", whole run";
+  objective.unit = name_of(unit);
   objective.below = expectation.below.value_or(NAN);
   objective.above = expectation.above.value_or(NAN);
   summary::Names bounds;
@@ -68,26 +77,64 @@ void describe_metric(findings::Objective& objective, const Expectation& expectat
   if (expectation.below)
     bounds.push_back("under " + wording::quantity(objective.below, objective.unit));
   objective.bound = fmt::format("{}", fmt::join(bounds, ", "));
-  const Json::json_pointer place(metric.pointer);
+  const std::string pointer =
+      pointer_to(expectation.of, judged_phase(expectation, result), expectation.metric, of_service);
+  const Json::json_pointer place(pointer);
   if (!result.contains(place)) return;
-  objective.understated = !of_service && percentile_hides_failures(result, metric.pointer);
+  objective.understated = !of_service && percentile_hides_failures(result, pointer);
   const auto value = summary::read_record<summary::Measured>(result[place]);
   std::tie(objective.value, objective.low, objective.high) =
       std::tuple(value.value, value.low, value.high);
 }
 
+/// Joins the objectives of two regional instances. Counts of what must never happen are added up.
+void join_regions(findings::Objective& all, const findings::Objective& next, bool is_total) {
+  const auto harm = [](const findings::Objective& each) {
+    return std::pair(-each.met.value, each.below.known() ? each.value.value : -each.value.value);
+  };
+  const findings::Objective earlier = all;
+  if (harm(next) > harm(earlier)) all = next;
+  if (!is_total) return;
+  all.value = earlier.value + next.value;
+  all.low = earlier.low + next.low;
+  all.high = earlier.high + next.high;
+}
+
 }  // namespace
 
-std::vector<findings::Objective> objectives_of(const Scenario& scenario, const Json& result) {
+std::vector<findings::Objective> objectives_of(const Scenario& scenario, const Json& result,
+                                               const summary::Summary& run) {
   std::vector<findings::Objective> all;
-  for (const Expectation& expectation : scenario.expectations) {
-    const Json& entry = result["expectations"][all.size()];
-    findings::Objective& objective = all.emplace_back();
+  for (const auto& [position, expectation] :
+       std::views::zip(std::views::iota(0U), scenario.expectations)) {
+    const Json& entry = result["expectations"][position];
+    findings::Objective objective;
     objective.met = entry["met"].is_boolean() ? (entry["met"] == true ? 1 : 0)
                                               : number_at(entry, {"met", "value"});
     objective.why = string_at(entry, {"why"});
-    expectation.check.empty() ? describe_metric(objective, expectation, scenario, result)
-                              : describe_check(objective, expectation, entry);
+    // An expectation that per_region has repeated for each region is still one objective.
+    const std::string whole = findings::regional_name(run, expectation.of).whole;
+    const bool is_repeated = std::ranges::any_of(scenario.expectations, [&](const auto& each) {
+      return each.of != expectation.of && findings::regional_name(run, each.of).whole == whole &&
+             std::tie(each.metric, each.phase, each.below, each.above) ==
+                 std::tie(expectation.metric, expectation.phase, expectation.below,
+                          expectation.above) &&
+             each.check.empty();
+    });
+    const bool is_placed = is_repeated || expectation.metric.starts_with("regions.");
+    expectation.check.empty()
+        ? describe_metric(objective, expectation, is_placed ? whole : expectation.of, scenario,
+                          result, run)
+        : describe_check(objective, expectation, entry);
+    const bool is_total =
+        expectation.below <= 1 && !expectation.above &&
+        run.services[expectation.of].metrics[expectation.metric].type == "counter";
+    if (is_repeated && !is_total) objective.title += " in the worst region";
+    const auto same = std::ranges::find(all, objective.name(), &findings::Objective::name);
+    if (is_repeated && same != all.end())
+      join_regions(*same, objective, is_total);
+    else
+      all.push_back(objective);
   }
   return all;
 }

@@ -32,7 +32,7 @@ std::string write_study(const RunOptions& options, const findings::Page& page,
                         const std::vector<findings::StudiedCondition>& conditions,
                         const Json& document) {
   const auto content = [&](const std::string& file) -> FileContent {
-    const std::string text = file.ends_with(".md")    ? study_markdown(page)
+    const std::string text = file.ends_with(".md")    ? study_markdown(page, conditions, document)
                              : file.ends_with(".csv") ? study_csv(page, document["designs"])
                                                       : study_junit(conditions);
     return [text](std::ostream& out) { out << text; };

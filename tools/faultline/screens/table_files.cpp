@@ -1,5 +1,6 @@
 #include "tools/faultline/screens/table_files.hpp"
 
+#include <ranges>
 #include <set>
 #include <sstream>
 
@@ -9,7 +10,9 @@
 #include "sim/core/escape.hpp"
 #include "sim/core/lists.hpp"
 #include "sim/findings/comparison/study_rows.hpp"
+#include "sim/findings/page_parts.hpp"
 #include "sim/run/result/digest.hpp"
+#include "sim/summary/look_up.hpp"
 
 namespace faultline {
 namespace {
@@ -36,6 +39,12 @@ std::string markdown_paragraph(const summary::Names& sentences) {
   return fmt::format("\n{}\n", markdown_text(fmt::format("{}", fmt::join(sentences, " "))));
 }
 
+std::string markdown_list(const std::string& heading, const summary::Names& items) {
+  if (items.empty()) return "";
+  return fmt::format("\n**{}**\n\n- {}\n", heading,
+                     fmt::join(collect(items, markdown_text), "\n- "));
+}
+
 std::string with_markdown_mark(const std::string& text) {
   return fmt::format("<!-- Written by faultline compare, {}. -->\n{}", digest_of(text), text);
 }
@@ -46,9 +55,33 @@ bool is_unedited_markdown(const std::string& text) {
   return text == with_markdown_mark(text.substr(text.find('\n') + 1));
 }
 
-std::string study_markdown(const findings::Page& page) {
+std::string study_markdown(const findings::Page& page,
+                           const std::vector<findings::StudiedCondition>& conditions,
+                           const Json& study) {
   std::string text = page.title.empty() ? "" : fmt::format("\n**{}**\n", markdown_text(page.title));
-  text += markdown_paragraph({fmt::format("Set-up: {}.", fmt::join(page.setup.phrases, ", "))});
+  const findings::StudiedCondition& first =
+      *std::ranges::max_element(conditions, {}, [](const auto& each) { return each.runs.size(); });
+  summary::Names about{string_at(study, {"description"}),
+                       fmt::format("Set-up: {}.", fmt::join(page.setup.phrases, ", "))};
+  if (!first.runs[0].summary.trials.known() && study.contains("seed"))
+    about.push_back(fmt::format("Each cell is one run, with the seed {}.", study["seed"].dump()));
+  std::erase(about, "");
+  text += markdown_paragraph(about);
+  summary::Names designs;
+  const summary::Names shared = findings::shared_phrases(first.setups);
+  for (const auto& [run, setup] : std::views::zip(first.runs, first.setups)) {
+    summary::Names own = setup.phrases;
+    std::erase_if(own, [&](const auto& each) { return std::ranges::contains(shared, each); });
+    for (const summary::Service& each : run.summary.services) {
+      if (own.empty() && each.keeps_data && !each.preset.value_or("").empty())
+        own.push_back(fmt::format("{} is {}", each.name, each.preset.value_or("")));
+    }
+    for (const Json& edit : member_at(study, {"edits", run.name})) {
+      if (!as_typed(edit).contains("preset=")) own.push_back(as_typed(edit));
+    }
+    if (!own.empty()) designs.push_back(fmt::format("{}: {}.", run.name, fmt::join(own, ", ")));
+  }
+  text += markdown_list("Designs", designs);
   for (const findings::Table& table : page.tables) {
     const std::size_t columns = table.columns.size();
     text += "\n" + markdown_row("", table.columns) +
@@ -61,10 +94,12 @@ std::string study_markdown(const findings::Page& page) {
     }
     text += markdown_paragraph(table.notes);
   }
-  text += markdown_paragraph(page.remarks);
-  if (!page.findings.empty()) text += "\n";
-  for (const findings::Finding& each : page.findings)
-    text += fmt::format("- {}\n", markdown_text(each.text()));
+  summary::Names found;
+  for (const findings::Finding& each : page.findings) {
+    if (each.id != "missed_objectives") found.push_back(each.text());  // The table shows them.
+  }
+  text += markdown_list("Conditions and assumptions", page.remarks);
+  text += markdown_list("What went wrong", found);
   return with_markdown_mark(text);
 }
 

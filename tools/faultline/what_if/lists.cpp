@@ -37,7 +37,8 @@ std::string with_spaces_replaced(std::string text, Test separates) {
 }  // namespace
 
 std::string with_commas(const std::string& list, const Json& scenario) {
-  if (list.find_first_of("([{\"") != std::string::npos || list.find("..") != std::string::npos)
+  if (list.find_first_of("([{\"") != std::string::npos || list.contains("..") ||
+      list.contains(" of ") || list.contains(" in "))
     return list;
   for (const Json& named :
        {member_at(scenario, {"services"}), member_at(scenario, {"topology", "regions"})}) {

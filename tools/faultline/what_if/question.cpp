@@ -9,6 +9,7 @@
 #include "sim/core/plain_text.hpp"
 #include "sim/core/same_word.hpp"
 #include "sim/core/sandbox.hpp"
+#include "sim/core/text.hpp"
 #include "sim/experiment/cap/partitions.hpp"
 #include "sim/experiment/refuse.hpp"
 #include "sim/scenario/json/standardized.hpp"
@@ -433,10 +434,13 @@ void Question::drop_expectations_without_phase() {
   const std::vector<std::string> phases = planned_phases(read());
   std::erase_if(expectations.get_ref<Json::array_t&>(), [&](const Json& each) {
     const std::string phase = string_at(each, {"phase"});
-    if (phase.empty() || std::ranges::count(phases, phase) > 0) return false;
+    if (phase.empty() || phase == worst_phase_name || std::ranges::contains(phases, phase) ||
+        member_at(each, {"conditions"}).is_array())
+      return false;
     warn_once(
-        fmt::format(R"(With {}, there is no phase "{}", so its expectations are not checked.)",
-                    faults_.empty() ? "these faults" : "the " + faults_.back(), phase));
+        fmt::format(R"(With {}, there is no phase "{}", so its expectations are not checked ({}).)",
+                    faults_.empty() ? "these faults" : "the " + faults_.back(), phase,
+                    suggestion(phase, phases)));
     return true;
   });
   put("/expect", expectations);

@@ -8,14 +8,15 @@
 
 #include "models/catalog.hpp"
 #include "sim/core/lists.hpp"
+#include "sim/core/sandbox.hpp"
 #include "sim/experiment/jobs/command.hpp"
 #include "sim/experiment/refuse.hpp"
 #include "sim/scenario/json/overlay.hpp"
-#include "sim/scenario/reader/reader.hpp"
+#include "sim/scenario/json/strict.hpp"
+#include "sim/scenario/schema/metric_names.hpp"
+#include "sim/scenario/schema/metric_ref.hpp"
 #include "sim/scenario/schema/study.hpp"
 #include "sim/summary/look_up.hpp"
-
-#include "tools/faultline/what_if/question.hpp"
 
 namespace faultline::what_if {
 namespace {
@@ -57,14 +58,24 @@ Variant condition_named(const std::string& text) {
   return {fmt::format("{}", fmt::join(edits, ", ")), edits};
 }
 
-/// Adds the edits that put the file's expectations for this condition in force.
+/// Adds the edits that put the expectations for this condition in force. A study lengthens a run to
+/// fit its faults, so a share or a latency is judged in its worst phase, as its row is.
 void add_expectations(Edits& edits, const Variant& design, const Variant& condition) {
-  if (std::ranges::contains(edits, "/expect", name_of_edit)) return;
-  for (std::size_t i = 0; i < design.expect.size(); ++i) {
-    const Json& names = member_at(design.expect[i], {"conditions"});
-    if (std::ranges::contains(names, Json(condition.name)) ||
-        (condition.edits.empty() && std::ranges::contains(names, Json("normal"))))
-      edits.push_back(fmt::format("/expect/{}/conditions=all", i));
+  const auto own = std::ranges::find(edits, "/expect", name_of_edit);
+  const Json all = own == edits.end() ? design.expect : parse_or_discard(own->substr(8));
+  const bool has_phases = !condition.is_plain() || std::ranges::any_of(edits, is_incident);
+  for (std::size_t i = 0; all.is_array() && i < all.size(); ++i) {
+    const Json& names = member_at(all[i], {"conditions"});
+    const bool is_named = std::ranges::contains(names, Json(condition.name)) ||
+                          (condition.edits.empty() && std::ranges::contains(names, Json("normal")));
+    if (is_named) edits.push_back(fmt::format("/expect/{}/conditions=all", i));
+    const std::string text = string_at(all[i], {"metric"});
+    const std::string name = text.substr(0, std::min(text.find(" of "), text.find(" in ")));
+    const std::string path = expand_metric_alias(name);
+    if (has_phases && (is_named || names.is_null()) && !all[i].contains("phase") &&
+        is_diluted_over_time(path, unit_of_metric(path)) && !name.starts_with("resilience.") &&
+        (name != "stale_reads" || as_typed(member_at(all[i], {"below"})).ends_with('%')))
+      edits.push_back(fmt::format("/expect/{}/phase={}", i, worst_phase_name));
   }
 }
 
@@ -179,46 +190,31 @@ Study study_of(const std::vector<std::string>& words, const Edits& shared,
 }
 
 std::vector<Cell> cells_of(const Study& study, const Variant& condition, bool has_commands) {
-  std::vector<Cell> cells(study.designs.size());
-  std::vector<std::optional<Question>> questions(cells.size());
-  std::vector<std::string> words;
-  words.reserve(cells.size());
-  for (const Variant& each : study.designs) words.push_back(each.word);
-  double timer = 0;
-  for (std::size_t i = 0; i < cells.size(); ++i) {
-    Edits edits = merged(merged(study.shared, study.designs[i].edits), condition.edits);
-    add_expectations(edits, study.designs[i], condition);
-    try {
-      timer = std::max(timer, questions[i].emplace(words[i], edits, words).timer());
-      if (questions.front()) questions[i]->warn_of_unused_seed(*questions.front());
-    } catch (const BadInput& error) {
-      cells[i].problems = error.problems();
-    }
+  Grid grid(collect(study.designs, &Variant::word));
+  for (const Variant& design : study.designs) {
+    Edits edits = merged(merged(study.shared, design.edits), condition.edits);
+    add_expectations(edits, design, condition);
+    grid.add(design.word, edits);
   }
-  std::optional<std::uint64_t> seed = study.seed;
-  for (std::size_t i = 0; i < cells.size(); ++i) {
-    std::optional<Question>& question = questions[i];
-    if (!question) continue;
-    try {
-      const Edits shared = has_commands ? borrowed_edits(*question) : Edits();
-      const bool pins_seed = study.seed || (seed && question->seed() != *seed);
-      question->finish(timer, seed);
-      Scenario scenario =
-          read_scenario(question->document(), registry(), folder_of_scenario(words[i]));
-      seed = scenario.seed;
-      if (study.conditions.size() > 1) drop_recovery_objectives(scenario);
-      cells[i].setup = question->outline(scenario);
-      cells[i].scenario = std::move(scenario);
-      if (!has_commands) continue;
-      // The schedule depends on the timers of all designs.
-      Edits pinned = question->pinned_overrides();
-      pinned.insert(pinned.end(), shared.begin(), shared.end());
-      if (pins_seed) pinned.push_back(fmt::format("/seed={}", *seed));
-      cells[i].word = question->word();
-      cells[i].edits = std::move(pinned);
-    } catch (const BadInput& error) {
-      cells[i].problems = error.problems();
-    }
+  // A cell's command must pin what the cell has taken from the others.
+  const auto own = collect(grid.cells, [&](const GridCell& cell) {
+    return cell.question && has_commands
+               ? std::pair(borrowed_edits(*cell.question), cell.question->seed())
+               : std::pair(Edits(), Json());
+  });
+  grid.finish(study.seed);
+  std::vector<Cell> cells;
+  for (GridCell& each : grid.cells) {
+    const auto& [borrowed, seed] = own[cells.size()];
+    Cell& cell = cells.emplace_back(Cell{std::move(each.scenario), {}, each.problems});
+    if (!cell.scenario || !each.question) continue;
+    cell.setup = each.question->outline(*cell.scenario);
+    cell.word = each.question->word();
+    if (has_commands) cell.edits = each.question->pinned_overrides();
+    cell.edits.append_range(borrowed);
+    if (study.seed || seed != cell.scenario->seed)
+      cell.edits.push_back(fmt::format("/seed={}", cell.scenario->seed));
+    if (study.conditions.size() > 1) drop_recovery_objectives(*cell.scenario);
   }
   return cells;
 }

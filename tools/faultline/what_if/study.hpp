@@ -8,12 +8,10 @@
 #include <vector>
 
 #include "sim/findings/comparison/study.hpp"
-#include "sim/scenario/scenario.hpp"
+
+#include "tools/faultline/what_if/grid.hpp"
 
 namespace faultline::what_if {
-
-/// Each is "NAME=VALUE", as --set takes it.
-using Edits = std::vector<std::string>;
 
 struct Variant {
   std::string name;
@@ -55,7 +53,7 @@ Study study_of(const std::vector<std::string>& words, const Edits& shared,
                const std::vector<std::string>& under, std::optional<std::uint64_t> seed);
 
 /// Returns a cell for each design. They share the seed and the schedule of their faults.
-/// Without `has_commands`, a cell has no word and no edits.
+/// Without `has_commands`, its edits are incomplete.
 std::vector<Cell> cells_of(const Study& study, const Variant& condition, bool has_commands = false);
 
 /// Returns the cells by condition. Throws BadInput if a design is not valid by itself, or if a

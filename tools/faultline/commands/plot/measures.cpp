@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "models/catalog.hpp"
+#include "sim/core/lists.hpp"
 #include "sim/core/plain_text.hpp"
 #include "sim/core/text.hpp"
 #include "sim/experiment/refuse.hpp"
@@ -25,105 +26,58 @@ std::string series_of(const std::string& path) {
   return metric != nullptr && metric->path == path ? metric->series : "";
 }
 
-/// An application's endpoints that only read stand in for "get", and its others for "put".
-std::vector<std::string> paths_in(const WorkloadSettings& workload, const std::string& path) {
-  const auto [kind, metric] = PlotMeasure{path, "", ""}.kind_and_metric();
-  const bool reads = kind == "get";
-  const auto own = static_cast<std::size_t>(reads ? OperationKind::get : OperationKind::put);
-  std::vector<std::string> paths;
-  for (const auto& each : workload.endpoints) {
-    if ((reads || kind == "put") && each.safe == reads && each.weight > 0)
-      paths.push_back(fmt::format("kinds.{}.{}", name_of(each.kind), metric));
+/// Returns the owners with the metrics that only a chart can show: curves and distributions.
+MetricOwners plotted_owners(const Scenario& scenario, const PlotOptions& options) {
+  MetricOwners owners = metric_owners(scenario);
+  for (MetricOwner& each : owners) {
+    std::vector<std::string>& paths = each.paths;
+    if (!each.is_service) paths.insert(paths.end(), {"fresh_reads", "staleness"});
+    if (!each.is_service && options.splits_clients()) paths.emplace_back("lost_writes");
+    if (each.is_service) paths.emplace_back("queue_length");
+    if (each.is_service && has_replicas(*each.service->model, each.service->parameters.get()))
+      paths.insert(paths.end(), {"diverged_keys", "leaders", "election_time"});
   }
-  if (paths.empty() || workload.mix[own] > 0) paths.insert(paths.begin(), path);
-  return paths;
+  if ((options.by_member() || options.splits_nodes()) && options.of.empty())
+    prefer(owners, [](const auto& each) { return each.is_service && each.service->copies > 1; });
+  return owners;
 }
 
-}  // namespace
-
-std::vector<std::string> plotted_metrics() {
-  std::vector<std::string> names{"capacity", "fresh_reads"};
-  for (const auto& each : metric_aliases().items()) names.push_back(each.key());
-  std::ranges::copy(workload_metrics(), std::back_inserter(names));
-  return names;
+PlotMeasure service_measure(const NamedMetric& named, const ServiceSettings& service) {
+  const std::string& path = named.metric;
+  const bool in_phases = !is_one_of(path, {"queue_length", "diverged_keys", "leaders"});
+  PlotMeasure measure{in_phases ? path : "", in_phases ? series_of(path) : path, service.name, true,
+                      named.unit};
+  const Figures figures = service.model->figures(service.parameters.get());
+  measure.is_counter =
+      is_one_of(path, {"messages", "bytes", "requests"}) || counter_named(figures, path) != nullptr;
+  measure.is_sampled = measure.is_counter || path == "imbalance" ||
+                       std::ranges::any_of(figures.ratios(), [&](const Ratio& each) {
+                         return each.figure == path && !each.quantile;
+                       });
+  for (const auto& [figure, style] : figures.styles()) {
+    if (figure == path && !style.chart.empty()) measure.column = path;
+  }
+  return measure;
 }
 
-std::vector<PlotMeasure> measures_of(const Scenario& scenario, const std::string& name,
-                                     const PlotOptions& options) {
-  // A chart shows what a screen does, so an alias wins over a path of the same name.
-  std::string path = expand_metric_alias(name);
-  // A broker's queue is what its consumers have yet to take.
-  if (path == "queue_length" && options.of.empty() &&
-      is_broker(*scenario.services[target_of(scenario, 0)].model))
-    path = "consumer_lag";
-  if (is_cost_metric(path) && !scenario.pricing)
-    refuse("--y " + name, "needs prices (add --set /prices=aws)");
-  if (path == "capacity") {
-    if (!options.of.empty()) refuse("--of", "does not apply to capacity (remove it)");
-    return {{path, "", scenario.workloads.front().name, false, Unit::rate}};
-  }
-  const bool only_sharded =
-      (options.by_member() || options.splits_nodes()) && options.of.empty() &&
-      std::ranges::any_of(scenario.services, [](const auto& each) { return each.copies > 1; });
-  std::vector<PlotMeasure> found;
+[[noreturn]] void refuse_metric(const Scenario& scenario, const MetricOwners& owners,
+                                const std::string& name, const PlotOptions& options) {
   std::vector<std::string> known =
       options.of.empty() ? plotted_metrics() : std::vector<std::string>();
-  std::vector<std::string> subjects;
-  const auto offers = [&](const std::string& subject, const std::vector<std::string>& paths) {
-    subjects.push_back(subject);
-    if (!options.of.empty() && options.of != subject) return false;
-    known.insert(known.end(), paths.begin(), paths.end());
-    return std::ranges::count(paths, path) > 0;
-  };
-  std::vector<std::string> of_clients =
-      is_cost_metric(path) ? cost_metrics() : all_workload_metrics(scenario.topology.regions);
-  of_clients.insert(of_clients.end(),
-                    {"fresh_reads", "staleness", "kinds.get.goodput", "kinds.put.goodput"});
-  if (options.splits_clients()) of_clients.emplace_back("lost_writes");
-  const Unit unit = path == "fresh_reads" ? Unit::fraction
-                    : path == "staleness" ? Unit::duration
-                                          : unit_of_metric(path);
-  for (const WorkloadSettings& workload : scenario.workloads) {
-    if (!offers(workload.name, of_clients)) continue;
-    for (const std::string& own : path == name ? std::vector{path} : paths_in(workload, path))
-      found.push_back({own, series_of(own), workload.name, false, unit,
-                       unit == Unit::none && path != "attempts"});
-    if (options.x == "time" && path.starts_with("staleness.time_"))
-      found.back().column = "staleness" + path.substr(path.find('_'));
+  for (const MetricOwner& each : owners) {
+    if (options.of.empty() || options.of == each.name) known.append_range(each.paths);
   }
-  if (!found.empty()) return found;
-  for (const ServiceSettings& service : scenario.services) {
-    if (only_sharded && service.copies == 1) continue;
-    std::vector<std::string> paths = metrics_of(scenario, service.name);
-    const bool in_phases = std::ranges::count(paths, path) > 0 || path == "election_time";
-    paths.emplace_back("queue_length");
-    if (has_replicas(*service.model, service.parameters.get()))
-      paths.insert(paths.end(), {"diverged_keys", "leaders", "election_time"});
-    if (!offers(service.name, paths) || (!service.part_of.empty() && !found.empty())) continue;
-    found.push_back({in_phases ? path : "", in_phases ? series_of(path) : path, service.name, true,
-                     unit_of_metric(path, &service)});
-    const Figures figures = service.model->figures(service.parameters.get());
-    found.back().is_counter = is_one_of(path, {"messages", "bytes", "requests"}) ||
-                              counter_named(figures, path) != nullptr;
-    found.back().is_sampled = found.back().is_counter || path == "imbalance" ||
-                              std::ranges::any_of(figures.ratios(), [&](const Ratio& each) {
-                                return each.figure == path && !each.quantile;
-                              });
-    for (const auto& [figure, style] : figures.styles()) {
-      if (figure == path && !style.chart.empty()) found.back().column = path;
-    }
-  }
-  if (!found.empty()) return found;
   if (known.empty())
     refuse("--of " + options.of,
            fmt::format("{} has no such workload or service ({})", scenario.name,
-                       what_if::nearest_three(options.of, subjects)));
+                       what_if::nearest_three(options.of, collect(owners, &MetricOwner::name))));
+  if (is_cost_metric(name)) known = cost_metrics();
   std::erase(known, name);
   if (!nearest(name, known)) what_if::unknown_words().push_back(name);
   std::string owner;
   for (const Model* model : catalog()) {
     const Figures figures = model->figures(model->make_parameters().get());
-    const auto is_it = [&](const auto& each) { return each.first == path; };
+    const auto is_it = [&](const auto& each) { return each.first == expand_metric_alias(name); };
     if (owner.empty() && std::ranges::any_of(figures.styles(), is_it))
       owner = fmt::format("; it is a metric of {0}: faultline models {0}", model->name());
   }
@@ -131,6 +85,43 @@ std::vector<PlotMeasure> measures_of(const Scenario& scenario, const std::string
       (options.cdf.empty() ? "--y " : "--cdf ") + name,
       fmt::format("{} has no such metric ({}{})", options.of.empty() ? scenario.name : options.of,
                   what_if::nearest_three(name, known), owner));
+}
+
+}  // namespace
+
+std::vector<std::string> plotted_metrics() {
+  std::vector<std::string> names{"fresh_reads"};
+  for (const auto& each : metric_aliases().items()) names.push_back(each.key());
+  std::ranges::copy(workload_metrics(), std::back_inserter(names));
+  return names;
+}
+
+std::vector<PlotMeasure> measures_of(const Scenario& scenario, const std::string& name,
+                                     const PlotOptions& options) {
+  if (is_cost_metric(name) && !scenario.pricing)
+    refuse("--y " + name, "needs prices (add --set /prices=aws)");
+  // A broker's queue is what its consumers have yet to take.
+  const bool is_backlog = name == "queue_length" && options.of.empty() &&
+                          is_broker(*scenario.services[target_of(scenario, 0)].model);
+  const MetricOwners owners = plotted_owners(scenario, options);
+  std::vector<PlotMeasure> found;
+  for (const NamedMetric& named : find_metric(owners, is_backlog ? "backlog" : name, options.of)) {
+    if (named.of_service) {
+      found.push_back(service_measure(
+          named, *std::ranges::find(scenario.services, named.of, &ServiceSettings::name)));
+      continue;
+    }
+    const std::string& path = named.metric;
+    const Unit unit = path == "fresh_reads" ? Unit::fraction
+                      : path == "staleness" ? Unit::duration
+                                            : named.unit;
+    found.push_back(
+        {path, series_of(path), named.of, false, unit, unit == Unit::none && path != "attempts"});
+    if (options.x == "time" && path.starts_with("staleness.time_"))
+      found.back().column = "staleness" + path.substr(path.find('_'));
+  }
+  if (found.empty()) refuse_metric(scenario, owners, name, options);
+  return found;
 }
 
 std::pair<std::string, std::string> PlotMeasure::kind_and_metric() const {
@@ -172,10 +163,7 @@ std::vector<std::string> subjects_shown(const Scenario& scenario, const PlotOpti
 }
 
 PlotOptions options_for(const PlotMeasure& measure, PlotOptions options) {
-  const bool is_share = measure.unit == Unit::fraction || measure.unit == Unit::rate ||
-                        measure.path.find("latency.") != std::string::npos ||
-                        measure.path.ends_with("_mean");
-  if (is_share) options.phase = options.phase_of_shares;
+  if (is_diluted_over_time(measure.path, measure.unit)) options.phase = options.phase_of_shares;
   return options;
 }
 
@@ -184,8 +172,7 @@ bool needs_probe(const PlotMeasure& measure, const PlotOptions& options) {
   const bool by_region = options.series == "region";
   if (!options.cdf.empty()) return by_region || measure.kind_and_metric().second != "latency.mean";
   if (options.x != "time")
-    return by_region ? std::ranges::count(grouped_metrics(), measure.path) == 0
-                     : is_one_of(measure.path, {"kinds.get.goodput", "kinds.put.goodput"});
+    return by_region && !std::ranges::contains(grouped_metrics(), measure.path);
   return measure.column.empty() ||
          (by_region && !is_one_of(measure.path, {"goodput", "throughput", "availability",
                                                  "latency.p50", "latency.p99"}));

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <ranges>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -28,8 +29,8 @@
 #include "tools/faultline/commands/trials.hpp"
 #include "tools/faultline/terminal/console.hpp"
 #include "tools/faultline/what_if/axes.hpp"
+#include "tools/faultline/what_if/grid.hpp"
 #include "tools/faultline/what_if/names.hpp"
-#include "tools/faultline/what_if/question.hpp"
 #include "tools/faultline/what_if/setup.hpp"
 
 namespace faultline::plot {
@@ -84,58 +85,43 @@ void add_new_points(PlotPoints& points, const PlotOptions& options) {
   const Varied x = options.by_setting() ? varied_by("--x", options.x, 100) : Varied();
   const bool has_series = options.varies_series();
   const Varied series = has_series ? varied_by("--series", options.series, 12) : Varied();
-  const auto attempt = [&](const auto& step) {
-    try {
-      step();
-    } catch (const BadInput& error) {
-      if (!options.skip_invalid) throw;
-      console().warn(fmt::format("skipped: {}", error.what()));
-    }
-  };
-  std::vector<std::pair<what_if::Question, PlotPoint>> planned;
-  double timer = 0;
+  std::vector<std::pair<PlotPoint, what_if::Edits>> planned;
   for (const std::string& word : options.run.scenarios) {
     for (const Json& level : series.values) {
+      what_if::Edits edits = options.run.overrides;
+      series.add_to(edits, level);
+      const std::string line = has_series ? series.name + " = " + shown_value(level) : "";
       for (const Json& value : x.values) {
-        std::vector<std::string> overrides = options.run.overrides;
-        series.add_to(overrides, level);
-        x.add_to(overrides, value);
-        if (!what_if::names_file(word)) add_cheap_defaults(overrides, options);
-        const PlotPoint point{
-            word, {}, value, has_series ? series.name + " = " + shown_value(level) : ""};
-        attempt([&] {
-          timer = std::max(
-              timer,
-              planned.emplace_back(what_if::Question(word, overrides, options.run.scenarios), point)
-                  .first.timer());
-        });
+        what_if::Edits& own = planned.emplace_back(PlotPoint{word, {}, value, line}, edits).second;
+        x.add_to(own, value);
+        if (!what_if::names_file(word)) add_cheap_defaults(own, options);
       }
     }
   }
-  points.adds_faults = timer > 0;
-  std::optional<std::uint64_t> seed = options.run.seed;
-  for (auto& each : planned) {
-    attempt([&] {
-      auto& [question, point] = each;
-      question.finish(timer, seed);
-      point.scenario =
-          read_scenario(question.document(), registry(), folder_of_scenario(point.source));
-      seed = point.scenario.seed;  // common random numbers
-      point.assumptions = question.assumptions();
-      point.word = point.source;
-      point.compared = options.run.scenarios;
-      point.overrides = question.pinned_overrides();
-      points.x_pointer = x.name.empty() || what_if::find_shorthand(x.name) != nullptr
-                             ? x.name
-                             : question.pointer_of(x.name);
-      if (std::ranges::count(points.inputs, point.source) == 0) {
-        std::ranges::copy(inputs_of(point.source, point.scenario),
-                          std::back_inserter(points.inputs));
-        warn_of_files({point.scenario});
-        if (has_resamples(point.scenario.as_run)) console().warn(resamples_unused);
-      }
-      points.all.push_back(std::move(point));
-    });
+  what_if::Grid grid(options.run.scenarios);
+  for (const auto& [point, edits] : planned) grid.add(point.source, edits);
+  points.adds_faults = grid.timer() > 0;
+  grid.finish(options.run.seed);
+  for (auto&& [point, cell] : std::views::zip(planned | std::views::keys, grid.cells)) {
+    if (!cell.scenario || !cell.question) {
+      if (!options.skip_invalid) throw BadInput(cell.problems);
+      console().warn(fmt::format("skipped: {}", BadInput(cell.problems).what()));
+      continue;
+    }
+    point.scenario = std::move(*cell.scenario);
+    point.assumptions = cell.question->assumptions();
+    point.word = point.source;
+    point.compared = options.run.scenarios;
+    point.overrides = cell.question->pinned_overrides();
+    points.x_pointer = x.name.empty() || what_if::find_shorthand(x.name) != nullptr
+                           ? x.name
+                           : cell.question->pointer_of(x.name);
+    if (std::ranges::count(points.inputs, point.source) == 0) {
+      points.inputs.append_range(inputs_of(point.source, point.scenario));
+      warn_of_files({point.scenario});
+      if (has_resamples(point.scenario.as_run)) console().warn(resamples_unused);
+    }
+    points.all.push_back(std::move(point));
   }
 }
 
@@ -287,23 +273,21 @@ std::string phase_of(const PlotPoint& point, const std::string& start) {
 void add_loads(PlotPoint& point, Json& measured, const Json& result) {
   point.capacity_caveat =
       findings::no_cpu_clause(summary::read_summary(result).services_without_cpu());
-  bool is_upper_bound = false;
+  bool is_rough = false;
   for (Json& workload : measured["workloads"]) {
     for (auto& [phase, metrics] : workload["phases"].items()) {
+      // Older results have no capacity, and none has one where the utilisation law may not hold.
       const Json& limits = member_at(result, {"bottlenecks", phase});
-      // A system that already fails has another limit.
-      if (limits.empty() || !(number_at(metrics, {"availability"}) >= 0.9)) continue;
-      metrics["capacity"] = member_at(limits[0], {"saturates_at"});
-      const double bound = number_at(limits[0], {"load"}) / number_at(limits[0], {"utilisation"});
-      if (metrics["capacity"].is_null() && member_at(limits[0], {"saturated"}) != true &&
-          bound > 0) {
-        metrics["capacity"] = bound;
-        is_upper_bound = true;
-      }
+      if (limits.empty() || metrics["capacity"].is_number() ||
+          member_at(limits[0], {"saturated"}) == true ||
+          !(number_at(metrics, {"availability"}) >= 0.9))
+        continue;
+      metrics["capacity"] = number_at(limits[0], {"load"}) / number_at(limits[0], {"utilisation"});
+      is_rough |= member_at(limits[0], {"saturates_at"}).is_null();
     }
   }
-  if (is_upper_bound)
-    point.capacity_caveat += "; only an upper bound, since a hot row's lock may saturate first";
+  if (is_rough)
+    point.capacity_caveat += "; only rough, since a hot row's lock or batching may move the limit";
   for (const auto& [name, service] : member_at(result, {"services"}).items()) {
     for (const auto& [phase, rates] : member_at(service, {"request_rate_by_node"}).items()) {
       Json& metrics = measured["services"][name]["phases"][phase];
@@ -318,24 +302,20 @@ void add_loads(PlotPoint& point, Json& measured, const Json& result) {
 }
 
 bool needs_loads(const PlotOptions& options) {
-  return options.by_member() || options.x == "throughput" ||
-         std::ranges::count(options.y, "capacity") > 0;
+  return options.by_member() || std::ranges::count(options.y, "capacity") > 0;
 }
 
-PlotPoint at_load(const PlotPoint& point, double load) {
-  PlotPoint next{.source = point.source,
-                 .scenario = {},
-                 .series = point.series,
-                 .word = point.word,
-                 .overrides = point.overrides,
-                 .compared = point.compared};
-  std::erase_if(next.overrides, [](const auto& each) { return each.starts_with("load="); });
-  next.overrides.push_back(fmt::format("load={:.0f}/s", std::ceil(load)));
-  what_if::Question question(next.word, next.overrides, next.compared);
-  question.finish(question.timer(), point.scenario.seed);
-  next.scenario = read_scenario(question.document(), registry(), folder_of_scenario(next.word));
-  next.assumptions = question.assumptions();
-  return next;
+PlotPoint at_load(PlotPoint point, double load) {
+  std::erase_if(point.overrides, [](const auto& each) { return each.starts_with("load="); });
+  point.overrides.push_back(fmt::format("load={:.0f}/s", std::ceil(load)));
+  what_if::Grid grid(point.compared);
+  grid.add(point.word, point.overrides);
+  grid.finish(point.scenario.seed);
+  what_if::GridCell& cell = grid.cells.front();
+  if (!cell.scenario || !cell.question) throw BadInput(cell.problems);
+  point.scenario = std::move(*cell.scenario);
+  point.assumptions = cell.question->assumptions();
+  return point;
 }
 
 }  // namespace faultline::plot

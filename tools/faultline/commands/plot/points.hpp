@@ -39,11 +39,11 @@ bool holds_results(const std::string& word);
 /// The full name of the point's first phase that begins with `start`; empty if there is none.
 std::string phase_of(const PlotPoint& point, const std::string& start);
 
-/// The same point, not yet run, at so many requests per second.
-PlotPoint at_load(const PlotPoint& point, double load);
+/// The same point, which has not run yet, at so many requests per second.
+PlotPoint at_load(PlotPoint point, double load);
 
-/// Adds to the phases of `measured` what a result keeps elsewhere: the projected capacity, and the
-/// load of each node and shard.
+/// Adds to the phases of `measured` the load of each node and shard, and a rough capacity where the
+/// result has none.
 void add_loads(PlotPoint& point, Json& measured, const Json& result);
 bool needs_loads(const PlotOptions& options);
 

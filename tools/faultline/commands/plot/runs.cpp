@@ -1,11 +1,14 @@
 #include "tools/faultline/commands/plot/runs.hpp"
 
 #include <algorithm>
-#include <deque>
 #include <sstream>
 
 #include <fmt/format.h>
 
+#include "models/catalog.hpp"
+#include "sim/core/sandbox.hpp"
+#include "sim/experiment/capacity/search.hpp"
+#include "sim/experiment/jobs/batch.hpp"
 #include "sim/experiment/jobs/folders.hpp"
 #include "sim/experiment/jobs/run_into.hpp"
 #include "sim/experiment/refuse.hpp"
@@ -21,6 +24,7 @@
 #include "tools/faultline/commands/plot/probe.hpp"
 #include "tools/faultline/commands/trials.hpp"
 #include "tools/faultline/terminal/console.hpp"
+#include "tools/faultline/what_if/study.hpp"
 
 namespace faultline::plot {
 namespace {
@@ -123,51 +127,39 @@ int trace_anomaly(PlotPoint& point, const PlotOptions& options) {
          "operations)");
 }
 
-/// One line of --x throughput. It aims at shares of the capacity that its latest point projects.
-/// If that was too high, it fills in the bend below the highest goodput.
-struct LoadRamp {
-  std::size_t latest = 0;
-  std::deque<double> shares{0.3, 0.6, 0.85, 0.97, 1.1, 1.5, 2.5};
-  double capacity = 0;
-  double max_goodput = 0;
-  bool was_overloaded = false;
+/// Returns the load at which `faultline capacity` finds the limit of the point without its faults.
+double capacity_of(const PlotPoint& point, const PlotOptions& options) {
+  what_if::Edits calm = point.overrides;
+  std::erase_if(calm, what_if::is_incident);
+  Document document = what_if::Question(point.word, calm, point.compared).document();
+  for (const char* key : {"faults", "changes", "expect"}) document.erase("", key);
+  if (document.root().value("warmup", Json()) == "detect") document.erase("", "warmup");
+  const std::string folder = folder_of_scenario(point.word);
+  const capacity::LoadedScenario scenario(document, read_scenario(document, registry(), folder),
+                                          registry(), folder, {});
+  capacity::Runner runner(scenario, static_cast<std::size_t>(options.run.jobs), console());
+  const capacity::TrialLimits found =
+      capacity::search(scenario, {}, {.trials = 1, .is_rough = true}, runner);
+  if (found.status != exit_ok) throw Unfinished{found.status};
+  if (found.brackets.empty() || found.brackets[0].met == nullptr)
+    refuse(point.source, "has no capacity to aim at (lower --load, or use --x load=1k,5k,20k)");
+  return found.brackets[0].met->load;
+}
 
-  void learn_from(const Json& summary, const std::string& phase) {
-    if (was_overloaded) return;
-    max_goodput = std::max(max_goodput, total_of(summary, phase, "goodput"));
-    const Json& projected =
-        member_at(summary["workloads"].front(), {"phases", phase, "capacity", "value"});
-    if (projected.is_number()) capacity = projected.get<double>();
-    was_overloaded = is_overloaded(summary, phase);
-    if (!was_overloaded) return;
-    shares.clear();
-    if (capacity == 0 || max_goodput < 0.85 * capacity) shares = {0.4, 0.75, 0.9};
-    capacity = max_goodput;
-  }
-};
-
-int raise_load(std::vector<PlotPoint>& points, const PlotOptions& options) {
-  const std::string& phase = options.phase_of_shares;
-  std::vector<LoadRamp> ramps;
-  while (ramps.size() < points.size()) ramps.push_back({ramps.size()});
-  while (true) {
-    std::vector<PlotPoint> next;
-    for (LoadRamp& ramp : ramps) {
-      const PlotPoint& point = points[ramp.latest];
-      ramp.learn_from(point.summary, phase_of(point, phase));
-      if (ramp.capacity == 0)
-        refuse(point.source, "has no capacity to aim at (lower --load, or use --x load=1k,5k,20k)");
-      if (ramp.shares.empty()) continue;
-      ramp.latest = points.size() + next.size();
-      next.push_back(at_load(point, ramp.shares.front() * ramp.capacity));
-      ramp.shares.pop_front();
+/// Each line of --x throughput begins at its own load, and ends above its capacity.
+int simulate_loads(std::vector<PlotPoint>& points, const PlotOptions& options) {
+  try {
+    for (const PlotPoint& point : std::vector(points)) {
+      const double capacity = capacity_of(point, options);
+      for (const double share : {0.3, 0.6, 0.85, 1.0, 1.2})
+        points.push_back(at_load(point, share * capacity));
     }
-    if (next.empty()) break;
-    if (const int status = simulate_points(next, options); status != exit_ok) return status;
-    points.insert(points.end(), next.begin(), next.end());
+  } catch (const Unfinished& end) {
+    return end.status;
   }
+  if (const int status = simulate_points(points, options); status != exit_ok) return status;
   for (PlotPoint& point : points)
-    point.x = total_of(point.summary, phase_of(point, phase), "goodput");
+    point.x = total_of(point.summary, phase_of(point, options.phase_of_shares), "goodput");
   return exit_ok;
 }
 
@@ -176,8 +168,8 @@ int raise_load(std::vector<PlotPoint>& points, const PlotOptions& options) {
 int run_points(std::vector<PlotPoint>& points, const PlotOptions& options) {
   if (!points.front().summary.is_null()) return exit_ok;
   if (options.shows_anomaly()) return trace_anomaly(points.front(), options);
-  const int status = simulate_points(points, options);
-  return status == exit_ok && options.x == "throughput" ? raise_load(points, options) : status;
+  return options.x == "throughput" ? simulate_loads(points, options)
+                                   : simulate_points(points, options);
 }
 
 }  // namespace faultline::plot

@@ -95,7 +95,7 @@ class FrontierPrinter {
   }
 
  private:
-  static findings::Cell cell_of(const Json& estimate, const MetricRef& metric) {
+  static findings::Cell cell_of(const Json& estimate, const NamedMetric& metric) {
     if (estimate["value"].is_null() && estimate.contains("unanswered"))
       return {wording::percent(estimate["unanswered"].get<double>()) + " unsuccessful"};
     if (estimate["value"].is_null()) return {"-"};

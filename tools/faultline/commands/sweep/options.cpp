@@ -1,6 +1,7 @@
 #include "tools/faultline/commands/sweep/options.hpp"
 
 #include <iostream>
+#include <ranges>
 #include <set>
 
 #include <CLI/CLI.hpp>
@@ -20,8 +21,8 @@
 #include "tools/faultline/help/help.hpp"
 #include "tools/faultline/terminal/console.hpp"
 #include "tools/faultline/what_if/axes.hpp"
+#include "tools/faultline/what_if/grid.hpp"
 #include "tools/faultline/what_if/names.hpp"
-#include "tools/faultline/what_if/question.hpp"
 
 namespace faultline {
 namespace {
@@ -80,31 +81,27 @@ void write_out_points(SweepPlan& plan, const SweepOptions& options, bool quiet) 
   if (plan.points() > SweepPlan::max_written_points ||
       std::ranges::all_of(options.vary, is_pointer))
     return;
-  const auto attempt = [&](std::uint64_t point, const auto& step) {
+  const bool writes_all = has_derived_settings(plan, options);
+  what_if::Grid grid;
+  std::vector<std::uint64_t> points;
+  for (std::uint64_t point = 1; point <= plan.points(); ++point) {
     try {
-      step();
-      return true;
+      if (!writes_all) plan.scenario(point);
+      if (!writes_all) continue;
     } catch (const BadInput& error) {
       plan.reject(point, error.problems().front().message);
-      return false;
     }
-  };
-  const bool writes_all = has_derived_settings(plan, options);
-  std::map<std::uint64_t, what_if::Question> questions;
-  double timer = 0;
-  for (std::uint64_t point = 1; point <= plan.points(); ++point) {
-    if (!writes_all && attempt(point, [&] { plan.scenario(point); })) continue;
-    attempt(point, [&] {
-      what_if::Question question(options.scenario, overrides_at(point, plan, options));
-      timer = std::max(timer, question.timer());
-      questions.emplace(point, std::move(question));
-    });
+    grid.add(options.scenario, overrides_at(points.emplace_back(point), plan, options));
   }
-  for (auto& each : questions) {
-    if (!attempt(each.first, [&] { each.second.finish(timer, options.seed); })) continue;
-    const auto& [point, question] = each;
+  grid.finish(options.seed, nullptr);
+  for (const auto& [point, cell] : std::views::zip(points, grid.cells)) {
+    if (!cell.problems.empty()) {
+      plan.reject(point, cell.problems.front().message);
+      continue;
+    }
+    const what_if::Question& question = cell.question.value();
     plan.write_out(point, question.document().root());
-    if (!quiet && timer > 0 && point == questions.rbegin()->first)
+    if (!quiet && grid.timer() > 0 && point == points.back())
       say_assumptions(options.scenario, question.assumptions(),
                       ("assumes, with " + plan.words(point)).c_str());
   }
