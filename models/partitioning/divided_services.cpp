@@ -108,6 +108,9 @@ void ShardingRules::before_settle(const ScenarioDraft& draft, ServiceSettings& s
                 fmt::format("{}B", draft.value_size_for(service)), ".");
   }
   if (!partitions_keys(list)) return;
+  if (implements(*service.model, ShardRouter::interface_name))
+    static_cast<sharded::Parameters*>(service.parameters.get())->placement.tenants =
+        service.tenants;
   if (routes) static_cast<sharded::Parameters*>(service.parameters.get())->is_of_cluster = true;
   std::int64_t asked = draft.keys_asked_for(service);
   if (routes && asked > 0) asked = std::max<std::int64_t>(asked, store.copies);

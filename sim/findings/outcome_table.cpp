@@ -81,6 +81,7 @@ class OutcomeTable {
     const Requests& all = workload.all();
     if (run_.phases.size() < 2) {
       add(is_alone ? "all requests" : workload.name, all);
+      if (!all.tenants.empty()) return add_tenants(all);
       const auto& parts = by_region_ || regions_differ(all) ? all.regions : all.kinds;
       if (!is_alone || parts.size() < 2 || parts.size() > max_rows) return;
       for (const Requests& each : parts) add(label_of(each), each);
@@ -91,6 +92,7 @@ class OutcomeTable {
     for (const Requests& phase : workload.phases) {
       if (shows_all ? &phase == &all : &phase != &worst && &phase != &workload.baseline()) continue;
       add(is_alone ? phase.name : workload.name + ", " + phase.name, phase);
+      add_tenants(phase);
       if (by_region_ && &phase == &workload.baseline() && phase.regions.size() <= max_rows) {
         for (const Requests& each : phase.regions) add(label_of(each), each);
       }
@@ -99,6 +101,15 @@ class OutcomeTable {
       for (const Requests& each : phase.kinds)
         least = each.availability < least->availability ? &each : least;
       if (least->availability < phase.availability - 0.05) add(label_of(*least), *least);
+    }
+  }
+
+  /// Adds the tenants with the most requests.
+  void add_tenants(const Requests& phase) {
+    std::size_t shown = 0;
+    for (const Requests* each :
+         ranking(phase.tenants, [](const auto& own) { return own.operations; })) {
+      if (++shown <= max_rows) add("  " + each->name, *each);
     }
   }
 

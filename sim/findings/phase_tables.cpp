@@ -39,13 +39,16 @@ Table workload_table(const Summary& run, const std::vector<const Workload*>& wor
             [&](const std::string& phase) { return request_cell(run, *workload, phase, metric); });
       });
     }
-    if (!regions_differ(workload->all())) continue;
-    for (const Requests& region : workload->all().regions) {
-      table.rows.push_back({"  " + region.name});
-      rows.emplace_back([&, workload](const BuiltinMetric& metric) {
-        return request_cell(run, *workload, "all", metric, &region);
-      });
-    }
+    const auto add_parts = [&](const summary::Named<Requests>& parts) {
+      for (const Requests& part : parts) {
+        table.rows.push_back({"  " + part.name});
+        rows.emplace_back([&run, &part, workload](const BuiltinMetric& metric) {
+          return request_cell(run, *workload, "all", metric, &part);
+        });
+      }
+    };
+    if (regions_differ(workload->all())) add_parts(workload->all().regions);
+    add_parts(workload->all().tenants);
   }
   return with_metrics(std::move(table), rows);
 }

@@ -116,6 +116,9 @@ std::string why_hot(const summary::HotShard& hot) {
     return "the key grows as a timestamp does, so every new key falls into the last range "
            "(partitioner)";
   }
+  if (hot.tenant)
+    return fmt::format("one tenant ({}) took {}, and more shards cannot split a tenant",
+                       *hot.tenant, whole_percent(hot.key_requests));
   if (hot.reason == "hot_key")
     return fmt::format("key {:.0f} alone took {}, and more shards cannot split one key{}", hot.key,
                        whole_percent(hot.key_requests), hot.has_transactions ? "" : " (salts)");
@@ -159,7 +162,7 @@ std::string uneven_move_text(const summary::Resharding& move) {
         "chunks of {} (chunk_size)",
         whole_percent(needed), wording::bytes(move.chunk));
   }
-  if (move.unit != "shard" || !(move.moved > 1.5 * needed)) return "";
+  if (move.unit != "shard" || move.by_tenant || !(move.moved > 1.5 * needed)) return "";
   return fmt::format(
       "only {} had to move, but keys also changed places among the other shards (partitioner)",
       whole_percent(needed));

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -39,6 +40,7 @@ struct Resharding {
   Time at{};
   std::uint32_t before = 0;
   std::uint32_t after = 0;
+  std::optional<std::uint32_t> tenant{};  ///< The one new shard is for this tenant alone.
   // The model fills in these.
   double moved = 0;    ///< the share of the data that has another owner afterwards
   Time ended = never;  ///< when the last of it arrived

@@ -20,6 +20,16 @@ constexpr Key home_tag(std::uint64_t home) { return (home % 127 + 1) << 33U; }
 /// Precondition: the key has a tag.
 constexpr std::uint64_t tagged_home(Key key) { return ((key & home_tag_mask) >> 33U) - 1; }
 
+/// Where keys have tenants, the same bits name the tenant of a new row, and bits 54 to 60 add to
+/// them.
+inline constexpr Key tenant_tag_mask = home_tag_mask | Key{127} << 54U;
+
+constexpr Key tenant_tag(Key tenant) {
+  return (tenant + 1) % 128 << 33U | (tenant + 1) / 128 << 54U;
+}
+/// For a key without a tag, it returns a number that no tenant has.
+constexpr Key tagged_tenant(Key key) { return (key >> 33U) % 128 + (key >> 54U) % 128 * 128 - 1; }
+
 /// The World shares this state, which tells applications where the client of a request is.
 struct SessionHomes {
   static constexpr const char* name = "session homes";

@@ -60,6 +60,7 @@ struct Scenario {
   Duration settle = std::chrono::seconds(10);
   Duration interval{0};  ///< of the time series; a readable span near duration / 120 unless given
   Topology topology;
+  std::shared_ptr<const Tenants> tenants;  ///< It is null unless a workload has tenants.
   /// The host from which a region's clients ask, by region, and then those of clients in other
   /// zones than a region's first. They are the last of topology.hosts.
   std::vector<HostId> client_hosts;

@@ -14,6 +14,8 @@
 
 namespace faultline {
 
+struct Tenants;
+
 struct ServiceSettings : Conduct {
   std::string name;
   const Model* model = nullptr;
@@ -41,6 +43,7 @@ struct ServiceSettings : Conduct {
   /// The hosts that the shards share, if the service has "shards" (sim/scenario/cluster).
   std::vector<HostId> cluster_hosts{};
   std::string part_of{};  ///< A cluster's routers and map store have its name here.
+  std::shared_ptr<const Tenants> tenants{};  ///< It is set if a workload with tenants reaches it.
   /// Whether clients do this part's routing, so that the real system has no process for it.
   bool embedded = false;
   bool shards_share_process = false;  ///< One process runs all of a cluster's shards on a host.

@@ -57,8 +57,10 @@ struct HotShard {
   std::string shard, reason;
   Count shards, shards_with_new_keys, key;
   Measured requests, keys, key_requests;
-  bool has_transactions = false;  ///< It is derived. Such a store cannot salt its keys.
-  FAULTLINE_FIELDS(shard, reason, shards, requests, keys, shards_with_new_keys, key, key_requests)
+  std::optional<std::string> tenant{};  ///< If it is the reason, `key_requests` is its share.
+  bool has_transactions = false;        ///< It is derived. Such a store cannot salt its keys.
+  FAULTLINE_FIELDS(shard, reason, shards, requests, keys, shards_with_new_keys, key, key_requests,
+                   tenant)
 };
 
 /// How long a row lock was held while another request waited for it, on average.
@@ -331,13 +333,14 @@ struct Resharding {
   std::string place;    ///< The leaders were to move here.
   Count switchovers;
   Flag promoted, needed_majority;
-  Flag unused;  ///< The new nodes got no requests.
+  Flag unused;                    ///< The new nodes got no requests.
+  std::optional<bool> by_tenant;  ///< Whole tenants moved, so no even spread was to be expected.
   bool is_operated() const { return unit != "shard" && unit != "node"; }
   /// The length of a move that outlasts the run is a projection.
   double length() const { return (to.known() ? to : would_end) - from; }
   FAULTLINE_FIELDS(unit, from, to, moved, interrupted, by_slot, before, during, after, progress,
                    would_end, chunk, ring_delay, small_rack, small_rack_share, copies, bytes,
-                   superseded, place, switchovers, promoted, needed_majority, unused)
+                   superseded, place, switchovers, promoted, needed_majority, unused, by_tenant)
   static constexpr auto blanks = R"({"to": null})";
 };
 

@@ -331,6 +331,7 @@ class HarmList {
 
 const Requests& MetricRef::requests_in(const Summary& run) const {
   const Requests& whole = run.workloads[of].phases[phase];
+  if (!tenant.empty()) return whole.tenants[tenant];
   const Requests& all = region.empty() ? whole : whole.regions[region];
   return kind.empty() ? all : all.kinds[kind];
 }

@@ -27,7 +27,8 @@ struct MetricRef {
   std::string phase = "all";
   std::string kind{};    ///< The metric is of these requests only, unless this is empty.
   std::string region{};  ///< Likewise, it is of the clients in this region only.
-  FAULTLINE_FIELDS(of, path, phase, kind, region)
+  std::string tenant{};  ///< A metric of a tenant has no kind and no region.
+  FAULTLINE_FIELDS(of, path, phase, kind, region, tenant)
 
   /// "availability" gives the share that was not served. A service that the run lacks counts zero.
   Measured value_in(const Summary& run) const;

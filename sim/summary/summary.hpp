@@ -61,12 +61,12 @@ struct Requests {
   Staleness staleness;
   Outages outage;
   Bill cost;
-  Named<Requests> kinds, regions, sides;
+  Named<Requests> kinds, regions, sides, tenants;
   Keyed<Measured> numbers;  ///< all metrics by their paths, for tables that metrics.json declares
   FAULTLINE_FIELDS(operations, ok, failed, unknown, availability, success_fraction, goodput,
                    recovery_time, stale_reads, stale_fraction, lost_updates, rolled_back_writes,
                    discarded_writes, in_flight_at_fault, latency, staleness, outage, cost, kinds,
-                   regions, sides)
+                   regions, sides, tenants)
 
   /// Whether more requests failed than lie above a percentile, such as "latency.p99".
   bool understates(const std::string& path) const;

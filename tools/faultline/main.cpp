@@ -453,7 +453,7 @@ int parse_and_run(int argc, char** argv) {
            "the rows of a study, such as p99,recovery_time; its --out folder gives them without "
            "new runs")
       ->type_name("METRIC");
-  add_list("--by", options.by, "split the rows of a study by region, endpoint or both")
+  add_list("--by", options.by, "split the rows of a study by region, endpoint, both, or tenant")
       ->type_name("region,endpoint")
       ->delimiter(',');
   run->add_option("--design", options.design, "run this design of a study's file")

@@ -103,12 +103,17 @@ Task<bool> Mover::copy_unit(Way way, Copy unit) {
 Task<bool> Mover::copy_slots(Way way, Copy unit, Step step) {
   constexpr Bytes rows_in_batch = 10;
   const Duration work = moving().slot_work.value_or(Duration::zero());
-  const double slots = std::max(std::round(unit.share * parameters_.placement.slots), 1.0);
+  double slots = std::round(unit.share * parameters_.placement.slots);
+  if (const auto& tenants = parameters_.placement.tenants) {
+    // A tenant is a hash tag, whose keys are all in one slot.
+    const auto moves = [&](const auto& each) { return way_of(each.first, step) == way; };
+    slots = static_cast<double>(std::ranges::count_if(tenants->all, moves));
+  }
+  slots = std::max(slots, 1.0);
   constexpr Bytes usual_row = 1000;
   const Bytes row = first_rows().each() > 0 ? first_rows().each() : usual_row;
   const double rows = unit.bytes / static_cast<double>(row) / slots;
-  const auto members = course().widest(step).partitioner().buckets();
-  const std::vector<std::uint32_t> masters(members.begin(), members.end());
+  const std::vector<std::uint32_t> masters = course().widest(step).members();
   for (std::int64_t slot = 0; slot < std::llround(slots); ++slot) {
     co_await command(way.target, work);
     co_await command(way.source, work);

@@ -13,7 +13,10 @@ PlannedCourse::PlannedCourse(std::vector<std::shared_ptr<const ShardMap>> maps, 
 Course::Place PlannedCourse::place_of(Key key, Step step) const {
   const std::uint32_t before = source_of(key, step);
   if (settled(step)) return {before, false};
-  const std::uint64_t piece = 1 + key / keys_each_ % pieces_;
+  // A tenant moves in one piece, so that its transactions never need two shards.
+  const auto tenant = latest().tenant_of(key);
+  const Key place = tenant ? latest().tenants()->all[*tenant].first : key;
+  const std::uint64_t piece = 1 + place / keys_each_ % pieces_;
   const std::uint64_t under_way = step % (pieces_ + 1);
   if (piece > under_way) return {before, false};
   const std::uint32_t after = owner(key, change_of(step) + 1);
@@ -36,6 +39,7 @@ const ShardMap& PlannedCourse::widest(Step step) const {
 
 /// A piece has some neighbours, and as many again after those of all other pieces, and so on.
 Course::Stretch PlannedCourse::stretch(Step step, std::uint64_t number) const {
+  if (latest().tenants() != nullptr) return {number * longest_scan, (number + 1) * longest_scan};
   const std::uint64_t scans = (keys_each_ + longest_scan - 1) / longest_scan;
   const std::uint64_t piece = step % (pieces_ + 1) - 1;
   const Key begin = (number / scans * pieces_ + piece) * keys_each_;
@@ -48,7 +52,10 @@ void DecidedCourse::learn(Value value) {
   if (change.kind == Change::Kind::is_given) return give(change);
   changes_.push_back({change});
   const bool joins = change.kind == Change::Kind::joins;
-  if (change.resizes() && chunk_ > 0) {
+  if (joins && change.part >= Change::isolating) {
+    const auto tenant = static_cast<std::uint32_t>(change.part - Change::isolating);
+    go_on_to(latest().isolating(tenant, change.shard));
+  } else if (change.resizes() && chunk_ > 0 && latest().tenants() == nullptr) {
     resize_in_chunks(change);
   } else if (change.resizes()) {
     go_on_to(latest().resized(change.shard, static_cast<std::uint32_t>(change.part)));
@@ -112,13 +119,13 @@ void DecidedCourse::give(const Change& change) {
 /// the key took it from where it was.
 std::uint32_t DecidedCourse::owner(Key key, std::size_t changes) const {
   const ShardMap& map = this->map(changes);
-  key = map.position_of(key);
+  const Key position = map.position_of(key);
   for (std::size_t later = changes; later < known() && &this->map(later + 1) == &map; ++later) {
     const Known& given = changes_[later];
-    if (key < given.bounds.first || key > given.bounds.last) continue;
+    if (position < given.bounds.first || position > given.bounds.last) continue;
     // What can be cut is a range; other parts stay the same.
     const Parts& parts = *map.parts();
-    if (parts.divisible() || parts.part_of(key) == given.change.part) return given.from;
+    if (parts.divisible() || parts.part_of(position) == given.change.part) return given.from;
   }
   return map.shard_of(key);
 }
@@ -142,7 +149,8 @@ Course::Stretch DecidedCourse::stretch(Step step, std::uint64_t number) const {
   Parts::Bounds bounds{0, UINT64_MAX};  // with the first piece of a loss go keys of all others
   if (is_under_way(Change::Kind::is_given, step)) {
     if (!begins(step)) return {0, 0};
-    bounds = changes_[change_of(step)].bounds;
+    // The rows of a tenant may reach beyond the range that has its first key.
+    if (latest().tenants() == nullptr) bounds = changes_[change_of(step)].bounds;
   } else if (!has_plan(step) && (!is_under_way(Change::Kind::is_lost, step) || !begins(step))) {
     return PlannedCourse::stretch(step, number);
   }

@@ -38,6 +38,8 @@ struct Change {
   static constexpr Change resize(std::uint32_t before, std::uint32_t after) {
     return {after > before ? Kind::joins : Kind::leaves, before, after};
   }
+  /// One shard joins for one tenant. Its `part` is this plus the number of the tenant.
+  static constexpr std::uint64_t isolating = std::uint64_t{1} << 32U;
   constexpr bool resizes() const { return kind <= Kind::leaves && part > 0; }
 
   // As one value, which the service that keeps the map can store.

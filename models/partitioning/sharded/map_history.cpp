@@ -7,17 +7,6 @@
 #include "sim/model/deployment.hpp"
 
 namespace faultline::sharded {
-namespace {
-
-std::vector<std::uint32_t> owners_in(const ShardMap& map) {
-  const auto shards = map.partitioner().buckets();
-  std::vector<std::uint32_t> owners(shards.begin(), shards.end());
-  std::ranges::sort(owners);
-  return owners;
-}
-
-}  // namespace
-
 MapHistory& MapHistory::of(Context& context, const Parameters& parameters) {
   const ServiceView& service = context.service();
   if (!service.external_state) {
@@ -33,7 +22,7 @@ MapHistory::MapHistory(Context& router, const Parameters& parameters)
       course_(parameters.course) {
   set_owners(*parameters.course->first_map());
   layout_.keys = parameters.keys;
-  layout_.ordered = parameters.course->first_map()->ordered();
+  layout_.ordered = parameters.course->first_map()->ordered() && !parameters.placement.tenants;
   layout_.shard_of = [this](Key key, Time at) {
     const auto later = std::ranges::upper_bound(steps_, at, {}, &std::pair<Time, Step>::first);
     return course_->place_of(key, std::prev(later)->second).shard;
@@ -65,7 +54,7 @@ void MapHistory::reach(Time at, Step step, std::shared_ptr<const Course> course)
 }
 
 void MapHistory::set_owners(const ShardMap& map) {
-  layout_.owners = owners_in(map);
+  layout_.owners = map.members();
   if (!parameters_.resizes) return;
   hosts_in_use_.clear();
   for (const std::uint32_t shard : layout_.owners) {

@@ -43,7 +43,9 @@ std::optional<Change> Mover::due_change() const {
   if (drained != drained_.end()) return Change{Kind::leaves, *drained};
   if (const auto& ordered = data_behind_.layout->reshardings;
       parameters_.resizes && resized_ < ordered.size()) {
-    return Change::resize(ordered[resized_].before, ordered[resized_].after);
+    const Resharding& next = ordered[resized_];
+    return next.tenant ? Change{Kind::joins, next.before, Change::isolating + *next.tenant}
+                       : Change::resize(next.before, next.after);
   }
   const auto due = [&](const Change& change, const std::optional<Duration>& at) {
     if (!at || context_.elapsed() < Time{*at} || lost_.contains(change.shard)) return false;

@@ -193,6 +193,8 @@ void plan(Parameters& parameters, std::uint32_t shards, const std::string& shard
 
 /// Why keys cannot have several names; nothing if they can.
 std::optional<Problem> unsalted(const Parameters& parameters) {
+  if (parameters.placement.tenants)
+    return Problem{"salts", "salting would spread a tenant over several shards (remove it)"};
   const PartitionerKind kind = parameters.placement.kind;
   if (kind == PartitionerKind::range || kind == PartitionerKind::composite ||
       kind == PartitionerKind::geographic || kind == PartitionerKind::round_robin) {
@@ -326,6 +328,8 @@ std::optional<Problem> immovable(const Parameters& parameters) {
                    "this partitioner cannot reassign individual partitions (use range, directory "
                    "or consistent)"};
   }
+  if (*parameters.balancing.by == Balancing::By::size && map.tenants() != nullptr)
+    return Problem{"balance", "tenants are not balanced by size (use balance: load)"};
   if (*parameters.balancing.by == Balancing::By::size && !map.ordered()) {
     return Problem{
         "balance",

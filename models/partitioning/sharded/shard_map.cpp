@@ -10,6 +10,7 @@ namespace faultline::sharded {
 
 ShardMap::ShardMap(const PartitionerSettings& settings, std::uint32_t shards, std::uint64_t keys)
     : partitioner_(make_partitioner(settings, shards, keys)),
+      tenants_(settings.tenants),
       keys_(keys),
       ordered_(settings.kind == PartitionerKind::range ||
                settings.kind == PartitionerKind::composite),
@@ -19,14 +20,22 @@ ShardMap::ShardMap(const PartitionerSettings& settings, std::uint32_t shards, st
 ShardMap::ShardMap(const ShardMap& other)
     : KeyMap(other),
       partitioner_(other.partitioner_->clone()),
+      tenants_(other.tenants_),
+      isolated_(other.isolated_),
       keys_(other.keys_),
       ordered_(other.ordered_),
       by_row_(other.by_row_),
       table_bits_(other.table_bits_) {}
 
+std::vector<Bucket> ShardMap::members() const {
+  std::vector<Bucket> all(partitioner_->buckets().begin(), partitioner_->buckets().end());
+  for (const auto& [tenant, shard] : isolated_) all.push_back(shard);
+  return all;
+}
+
 bool ShardMap::has(std::uint32_t shard) const {
-  const std::span<const Bucket> shards = partitioner_->buckets();
-  return std::binary_search(shards.begin(), shards.end(), shard);
+  return std::ranges::binary_search(partitioner_->buckets(), shard) ||
+         std::ranges::count(isolated_, shard, &std::pair<std::uint32_t, Bucket>::second) > 0;
 }
 
 bool ShardMap::can_do_without(const std::set<std::uint32_t>& shards) const {
@@ -50,6 +59,14 @@ std::shared_ptr<const ShardMap> ShardMap::joined_by(std::uint32_t shard) const {
 std::shared_ptr<const ShardMap> ShardMap::left_by(std::uint32_t shard) const {
   auto after = std::make_shared<ShardMap>(*this);
   after->partitioner_->leave(shard);
+  return after;
+}
+
+std::shared_ptr<const ShardMap> ShardMap::isolating(std::uint32_t tenant,
+                                                    std::uint32_t shard) const {
+  auto after = std::make_shared<ShardMap>(*this);
+  after->resized_ = true;
+  after->isolated_.emplace_back(tenant, shard);
   return after;
 }
 
@@ -91,7 +108,7 @@ std::pair<std::shared_ptr<const ShardMap>, std::vector<WayShares>> ShardMap::res
 }
 
 std::vector<ScanPart> ShardMap::parts_of(const Request& scan) const {
-  if (ordered_) return stretches(scan, [this](Key key) { return shard_of(key); });
+  if (ordered()) return stretches(scan, [this](Key key) { return shard_of(key); });
   std::vector<ScanPart> parts;
   for (const Bucket shard : partitioner_->buckets()) {
     parts.push_back({shard, scan.key, scan.keys_to_scan()});

@@ -11,6 +11,7 @@
 
 #include "sim/components/placement/balancing.hpp"
 #include "sim/components/placement/settings.hpp"
+#include "sim/components/placement/tenants.hpp"
 #include "sim/model/key_layout.hpp"
 #include "sim/model/key_map.hpp"
 
@@ -40,19 +41,33 @@ class ShardMap final : public KeyMap {
 
   /// The key as the partitioner sees it.
   Key position_of(Key key) const {
+    if (const auto tenant = tenant_of(key)) return by_row_ ? tenants_->all[*tenant].first : *tenant;
     return by_row_ ? range_position(key, keys_) : key & ~table_bits_;
   }
-  std::uint32_t shard_of(Key key) const { return partitioner_->owner(position_of(key)); }
-  std::size_t shards() const { return partitioner_->buckets().size(); }
+  std::uint32_t shard_of(Key key) const {
+    for (const auto& [tenant, shard] : isolated_) {
+      if (tenant_of(key) == tenant) return shard;
+    }
+    return partitioner_->owner(position_of(key));
+  }
+  std::size_t shards() const { return partitioner_->buckets().size() + isolated_.size(); }
+  /// Returns all shards in ascending order, those of isolated tenants included.
+  std::vector<Bucket> members() const;
+  const Tenants* tenants() const { return tenants_.get(); }
+  std::optional<std::uint32_t> tenant_of(Key key) const {
+    return tenants_ ? tenants_->of(key) : std::nullopt;
+  }
   bool has(std::uint32_t shard) const;
   /// Whether there are others that can have the keys of all these, as far as they have any.
   bool can_do_without(const std::set<std::uint32_t>& shards) const;
   /// Neighbours stay together.
-  bool ordered() const { return ordered_; }
+  bool ordered() const { return ordered_ || tenants_; }
 
   /// The map with one shard more, or less. Throw BadValue if that cannot be.
   std::shared_ptr<const ShardMap> joined_by(std::uint32_t shard) const;
   std::shared_ptr<const ShardMap> left_by(std::uint32_t shard) const;
+  /// The map with a new shard that only this tenant has. The partitioner does not know the shard.
+  std::shared_ptr<const ShardMap> isolating(std::uint32_t tenant, std::uint32_t shard) const;
   /// The shards numbered between the two sizes join, or leave as far as others can have their keys.
   std::shared_ptr<const ShardMap> resized(std::uint32_t before, std::uint32_t after) const;
   /// Does the same as the balancer of chunks.hpp would, and returns its rounds too. The `chunk` is
@@ -79,6 +94,8 @@ class ShardMap final : public KeyMap {
 
  private:
   std::unique_ptr<Partitioner> partitioner_;
+  std::shared_ptr<const Tenants> tenants_;
+  std::vector<std::pair<std::uint32_t, Bucket>> isolated_;  ///< Each is a tenant and its shard.
   std::uint64_t keys_;
   bool ordered_;
   bool by_row_;           ///< The same row of every table is on the same shard.

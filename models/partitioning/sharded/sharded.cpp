@@ -216,7 +216,7 @@ Task<Response> Sharded::find_rows(Request query) {
   const Step step = lease_.step();
   query.map = 0;
   query.token = {};  // what one shard has said, another could wait for for ever
-  const std::span<const Bucket> buckets = course().widest(step).partitioner().buckets();
+  const std::vector<Bucket> buckets = course().widest(step).members();
   const std::vector<std::uint32_t> asked(buckets.begin(), buckets.end());
   std::vector<Task<Response>> calls;
   for (const std::uint32_t shard : asked) {

@@ -58,6 +58,10 @@ Task<Response> Sharded::send_access(std::uint32_t shard, Request access) {
   TransactionContext& transaction = *statement.transaction;
   const bool is_first = transaction.shards.empty();
   if (is_first) transaction.map_step = lease_.step();
+  // A tenant that has moved since the first statement needs a retry, and no second shard.
+  if (!is_first && parameters_.placement.tenants &&
+      !history_.accepts(transaction.map_step, access.key))
+    co_return refused(Error::conflict);
   statement.begins = !transaction.shards.contains(shard);
   std::vector<Key>& keys = transaction.shards[shard].keys;
   // A row that arrives after the snapshot has left its older versions behind.

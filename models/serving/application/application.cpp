@@ -118,8 +118,8 @@ Task<Response> Application::run_endpoint(std::size_t position, Request request, 
     co_return refused(Error::overloaded);
   }
   request.operation = request_behind(request.operation, request.key);
-  const KeyOrigin origin =
-      origin_of(request, parameters_.keys.value_or(1), context_.endpoint().world());
+  const KeyOrigin origin = origin_of(request, parameters_.keys.value_or(1),
+                                     parameters_.tenants.get(), context_.endpoint().world());
   Flow flow{std::move(request), caller != nullptr ? caller->endpoint : &parameters_.info[position],
             depth, origin};
   flow.recursion = std::move(recursion);

@@ -34,6 +34,7 @@
 #include "models/serving/application/keys.hpp"
 #include "models/serving/application/upstream_client.hpp"
 #include "models/serving/server.hpp"
+#include "sim/components/placement/tenants.hpp"
 #include "sim/components/transactions/messages.hpp"
 #include "sim/model/catalog.hpp"
 #include "sim/model/stateless.hpp"
@@ -73,6 +74,7 @@ inline CallSettings driver_defaults() {
 struct Parameters {
   std::vector<NamedList<Step>> endpoints;
   std::optional<std::uint32_t> keys;
+  std::shared_ptr<const Tenants> tenants;  ///< It is derived from the workloads.
   std::optional<double> cpu_fraction;
   serving::ServerSettings server;
   std::optional<std::int64_t> pool_size;

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "models/serving/application/step.hpp"
+#include "sim/components/placement/tenants.hpp"
 #include "sim/core/random.hpp"
 #include "sim/model/context.hpp"
 
@@ -54,11 +55,19 @@ struct KeyOrigin {
   Key row = 0;  ///< This is the request's row.
   OperationId request = 0;
   std::uint32_t keys = 1;  ///< how many rows there are, unless a step says it
-  Key home = 0;            ///< It tags new rows, if keys have home regions.
+  Key home = 0;            ///< It tags new rows, if keys have home regions or tenants.
+  Key tenant = 0;          ///< This is the tag of the request's tenant, if it has one.
+  Key first = 0;           ///< That tenant's rows begin here.
+
+  /// Returns the row with this number among the tenant's. Without a tenant, that is the number.
+  Key row_for(const Step& step, Key number) const {
+    return step.keys || number >= keys ? tenant | number : first + number;
+  }
 };
 
 /// New rows belong where the client is. Behind a broker, the record's key says where that was.
-KeyOrigin origin_of(const Request& request, std::uint32_t keys, World& world);
+KeyOrigin origin_of(const Request& request, std::uint32_t keys, const Tenants* tenants,
+                    World& world);
 
 /// The scope of `step` within `outer`. `item` counts from 1 under its for_each, and is 0 without.
 inline Scope enter(const Step& step, Scope outer, std::uint64_t item, const KeyOrigin& origin,
@@ -72,16 +81,18 @@ inline Scope enter(const Step& step, Scope outer, std::uint64_t item, const KeyO
   } else if (step.key == KeySource::fresh) {
     outer.row = origin.home | fresh_bit | static_cast<OperationId>(origin.request + outer.item);
   } else if (step.key == KeySource::random) {
-    outer.row = random.below(rows);
+    outer.row = origin.first + random.below(rows);
   } else if (item != 0) {
-    outer.row = (scatter(outer.row) % rows + item) % rows;  // all different, if there are enough
+    // They are all different, if there are enough.
+    outer.row = origin.first + (scatter(outer.row) % rows + item) % rows;
   }
-  if (step.keys) outer.row %= rows;
+  if (step.keys) outer.row = origin.tenant | outer.row % rows;
   return outer;
 }
 
 using KeyDraw = std::function<Key(RandomStream&)>;
 /// Draws the keys that the last of `steps` uses, which the others enclose. It warms caches.
-KeyDraw keys_along(std::vector<const Step*> steps, KeyDraw of_requests, std::uint32_t keys);
+KeyDraw keys_along(std::vector<const Step*> steps, KeyDraw of_requests, std::uint32_t keys,
+                   std::shared_ptr<const Tenants> tenants);
 
 }  // namespace faultline::application

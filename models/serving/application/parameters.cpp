@@ -128,7 +128,8 @@ class DemandWalk {
 
   Demand demand_at(const Step& step, double rate) const {
     Demand part = demand_;
-    part.draw_key = keys_along(path_, demand_.draw_key, parameters_.keys.value_or(1));
+    part.draw_key =
+        keys_along(path_, demand_.draw_key, parameters_.keys.value_or(1), parameters_.tenants);
     for (const Step* each : path_) {
       if (each->keys) part.keys = *each->keys;
       if (each->size) part.value_size = *each->size;

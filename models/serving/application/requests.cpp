@@ -46,7 +46,7 @@ std::vector<Key> Application::rows_of(const Step& step, const Flow& flow, const 
   const std::uint32_t wanted = step.action != Action::transaction ? 1 : step.rows.value_or(2);
   const Key rows = std::max(step.keys.value_or(flow.origin.keys), wanted);
   while (keys.size() < wanted) {
-    const Key key = Scope{random().below(rows), scope.table}.key();
+    const Key key = Scope{flow.origin.row_for(step, random().below(rows)), scope.table}.key();
     if (std::ranges::count(keys, key) == 0) keys.push_back(key);
   }
   return keys;

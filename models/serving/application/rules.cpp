@@ -118,6 +118,7 @@ void FlowRules::before_settle(const ScenarioDraft& draft, ServiceSettings& servi
     const auto asked_for =
         std::clamp<std::int64_t>(draft.keys_asked_for(service), 1, 1'000'000'000);
     if (!keys) keys = static_cast<std::uint32_t>(asked_for);
+    static_cast<Parameters*>(service.parameters.get())->tenants = service.tenants;
     return;
   }
   if (!is_cache(service)) return;

@@ -14,6 +14,8 @@
 
 namespace faultline {
 
+struct Tenants;
+
 enum class PartitionerKind : std::uint8_t {
   modulo,
   consistent,
@@ -58,6 +60,8 @@ struct PartitionerSettings {
   std::vector<std::uint32_t> homes{};
   /// The seed of a run decides it. It places the points of consistent and geographic.
   std::uint64_t ring_salt = 0;
+  std::shared_ptr<const Tenants>
+      tenants{};  ///< A shard map places whole tenants, if there are any.
 };
 
 /// The same for whoever has them among the parameters of a scenario.

@@ -26,7 +26,8 @@ std::string changed_metric(const Json::json_pointer& at) {
                                                                                    : steps[0];
   }
   steps.erase(steps.begin(), steps.begin() + 4);
-  while (steps.size() > 2 && (steps[0] == "kinds" || steps[0] == "regions" || steps[0] == "sides"))
+  while (steps.size() > 2 && (steps[0] == "kinds" || steps[0] == "regions" || steps[0] == "sides" ||
+                              steps[0] == "tenants"))
     steps.erase(steps.begin(), steps.begin() + 2);
   const std::set<std::string> of_estimate{"value", "low", "high", "trials"};
   if (steps.size() > 1 && of_estimate.contains(steps.back())) steps.pop_back();

@@ -49,6 +49,8 @@ std::vector<NamedLatencies> latencies_in(const Run& run, const Analysis& analysi
             tally);
       }
       for (const auto& [side, tally] : tallies[phase].sides) add(at / "sides" / side, tally);
+      for (const auto& [tenant, tally] : tallies[phase].tenants)
+        add(at / "tenants" / tenant, tally);
     }
   }
   return all;

@@ -63,7 +63,7 @@ Cell workload_cell(const Summary& run, summary::MetricRef metric) {
                            });
   const Requests& requests = metric.requests_in(run);
   Measured value = requests.numbers(path);
-  if (path == "outage.longest" && requests.operations > 0)
+  if (path == "outage.longest" && requests.operations > 0 && metric.tenant.empty())
     value =
         &requests == &workload.all() ? metric.value_in(run) : longest_outage_of(workload, metric);
   if (path == "recovery_time" && !value.known() && !workload.recoveries.empty())
@@ -94,6 +94,8 @@ void add_paths(Names& paths, const std::string& scope, const Requests& requests)
     add_paths(paths, scope + "kinds." + each.name + ".", each);
   for (const Requests& each : requests.regions)
     add_paths(paths, "regions." + each.name + ".", each);
+  for (const Requests& each : requests.tenants)
+    add_paths(paths, "tenants." + each.name + ".", each);
 }
 
 /// A stored study has results, and no scenarios.
@@ -119,12 +121,15 @@ MetricOwners metric_owners(const Summary& run) {
   return owners;
 }
 
-/// Returns the metric itself, and then the same for each region or endpoint of its workload.
+/// Returns the metric itself, and then the same for each region, endpoint or tenant of its
+/// workload.
 std::vector<summary::MetricRef> splits_of(const Summary& run, const summary::MetricRef& metric,
                                           const Names& by) {
   std::vector all{metric};
   const BuiltinMetric* const builtin = find_builtin_metric(metric.path);
-  if (builtin == nullptr || !builtin->grouped || !run.workloads.contains(metric.of)) return all;
+  if (builtin == nullptr || !builtin->grouped || !run.workloads.contains(metric.of) ||
+      !metric.tenant.empty())
+    return all;
   const Requests& requests = run.workloads[metric.of].all();
   const auto splits = [&](const char* name, const auto& groups, const std::string& given) {
     return given.empty() && groups.size() > 1 && std::ranges::contains(by, name)
@@ -136,6 +141,11 @@ std::vector<summary::MetricRef> splits_of(const Summary& run, const summary::Met
       if (kind != metric.kind || region != metric.region)
         all.push_back({metric.of, metric.path, metric.phase, kind, region});
     }
+  }
+  for (const std::string& tenant :
+       splits("tenant", requests.tenants, metric.kind + metric.region)) {
+    if (tenant != metric.kind + metric.region)
+      all.push_back({.of = metric.of, .path = metric.path, .tenant = tenant});
   }
   return all;
 }
@@ -155,11 +165,13 @@ RegionalName regional_name(const Summary& run, const std::string& name) {
 summary::MetricRef split_path(const std::string& path) {
   summary::MetricRef metric{"", path};
   const BuiltinMetric* const builtin = find_builtin_metric(path);
-  if (builtin == nullptr || !(path.starts_with("regions.") || path.starts_with("kinds.")))
-    return metric;
+  const std::string group = path.substr(0, path.find('.'));
+  if (builtin == nullptr || !is_one_of(group, {"regions", "kinds", "tenants"})) return metric;
   metric.path = builtin->path;
   // The name of an endpoint may have dots.
   const std::string scope = "." + path.substr(0, path.size() - metric.path.size() - 1);
+  if (group == "tenants")
+    return {.of = "", .path = metric.path, .tenant = scope.substr(group.size() + 2)};
   constexpr std::string_view regions = ".regions.";
   constexpr std::string_view kinds = ".kinds.";
   const std::size_t kind_at = std::min(scope.find(kinds), scope.size());
@@ -179,7 +191,7 @@ std::string title_of(const summary::MetricRef& metric, const std::string& worklo
   }
   const std::string kind = is_one_of(metric.kind, {"get", "put"})
                                ? wording::operations_of_kind(metric.kind)
-                               : metric.kind;
+                               : metric.kind + metric.tenant;
   for (const auto& [word, name] :
        {std::pair(" of ", kind), {" of ", service}, {" for ", workload}, {" in ", metric.region}}) {
     if (!name.empty()) title += word + name;

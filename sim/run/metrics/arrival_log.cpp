@@ -69,7 +69,8 @@ std::size_t first_intended_at(const ArrivalLog& operations, Time instant) {
 [[gnu::flatten]] std::unique_ptr<const ArrivalLog> arrivals_of(const RunHistory& history,
                                                                std::uint16_t workload,
                                                                ArrivalSummary* summary,
-                                                               const Sides& sides) {
+                                                               const Sides& sides,
+                                                               const OperationFilter& only) {
   constexpr std::size_t max_in_memory = 500'000;
   const std::size_t size = history.operations.size();
   auto log = std::make_unique<ArrivalLog>(history.large() ? std::min(size / 8 + 1, max_in_memory)
@@ -79,8 +80,9 @@ std::size_t first_intended_at(const ArrivalLog& operations, Time instant) {
   Time last = Time::min();
   const std::size_t regions = std::max<std::size_t>(1, history.regions.size());
   ArrivalSummary found{std::vector<std::uint8_t>(known_operation_kinds() * regions)};
-  for (const Operation& operation : history.operations) {
-    if (operation.workload != workload) continue;
+  for (auto next = history.operations.begin(); next.index() < size; ++next) {
+    const Operation& operation = *next;
+    if (operation.workload != workload || (only && !only(next.index()))) continue;
     if (operation.part) {
       found.has_parts = true;
       continue;

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <vector>
 
@@ -64,9 +65,13 @@ struct ArrivalSummary {
   Duration max_latency{0};
 };
 
+/// It selects operations by their position in the history. An empty filter selects all.
+using OperationFilter = std::function<bool(std::size_t)>;
+
 /// Leaves out the parts of operations. Fills in `summary`, if given.
 std::unique_ptr<const ArrivalLog> arrivals_of(const RunHistory& history, std::uint16_t workload,
                                               ArrivalSummary* summary = nullptr,
-                                              const Sides& sides = {});
+                                              const Sides& sides = {},
+                                              const OperationFilter& only = {});
 
 }  // namespace faultline

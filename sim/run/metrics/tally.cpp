@@ -139,8 +139,8 @@ struct CellLayout {
 
 std::vector<PhaseTally> tally_phases(const RunHistory& history, std::uint16_t workload,
                                      const std::vector<Phase>& phases, Duration late,
-                                     const std::vector<bool>& harmless,
-                                     const Deadlines& deadlines) {
+                                     const std::vector<bool>& harmless, const Deadlines& deadlines,
+                                     const OperationFilter& only) {
   const Sides& sides = deadlines.sides;
   std::vector<PhaseTally> tallies(phases.size() + 1);
   const std::size_t regions = std::max<std::size_t>(1, history.regions.size());
@@ -151,8 +151,12 @@ std::vector<PhaseTally> tally_phases(const RunHistory& history, std::uint16_t wo
   const std::size_t end = phases.empty() ? 0 : history.operations.size();
   std::size_t latest = 0;
   for (auto next = history.operations.begin(); next.index() < end; ++next) {
-    count_plain(next, end, workload, phases[latest], deadlines.usual,
-                std::span(cells).subspan(latest * layout.size()), layout);
+    if (!only) {
+      count_plain(next, end, workload, phases[latest], deadlines.usual,
+                  std::span(cells).subspan(latest * layout.size()), layout);
+    } else if (next->workload != workload || !only(next.index())) {
+      continue;
+    }
     if (next.index() == end) break;
     const Operation& operation = *next;
     const bool read_data = operation.reads() && operation.outcome == Outcome::ok;

@@ -13,6 +13,7 @@
 
 #include "sim/check/consistency/query_answers.hpp"
 #include "sim/check/history/run_history.hpp"
+#include "sim/run/metrics/arrival_log.hpp"
 #include "sim/run/metrics/deadlines.hpp"
 #include "sim/run/metrics/latency.hpp"
 #include "sim/scenario/fault/settings.hpp"
@@ -102,7 +103,8 @@ struct PhaseTally {
   std::map<std::pair<std::uint32_t, OperationKind>, Tally>
       kinds_by_region;                 ///< if there are several regions
   std::map<std::string, Tally> sides;  ///< by name
-  std::uint64_t answered_gets = 0;     ///< those that are parts of others included
+  std::map<std::string, Tally> tenants;
+  std::uint64_t answered_gets = 0;  ///< those that are parts of others included
   StalenessTally staleness;
   QueryTally queries;
   std::uint64_t read_backs = 0;  ///< see own_writes.hpp
@@ -150,6 +152,7 @@ std::vector<PhaseTally> tally_phases(const RunHistory& history, std::uint16_t wo
                                      const std::vector<Phase>& phases,
                                      Duration late = Duration::max(),
                                      const std::vector<bool>& harmless = {},
-                                     const Deadlines& deadlines = {});
+                                     const Deadlines& deadlines = {},
+                                     const OperationFilter& only = {});
 
 }  // namespace faultline

@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include "sim/components/placement/tenants.hpp"
 #include "sim/run/metrics/leader_changes.hpp"
 #include "sim/run/metrics/same_outage.hpp"
 #include "sim/run/result/caveats.hpp"
@@ -138,6 +139,33 @@ WorkloadOutages::WorkloadOutages(const Run& run, std::uint16_t workload)
   if (cause != recoveries_.rend()) cause->after.reset();
 }
 
+void WorkloadOutages::tally_tenants(std::uint16_t workload, std::vector<PhaseTally>& tallies) {
+  const auto& tenants = run_.scenario().workloads[workload].keys.tenants;
+  if (!tenants) return;
+  std::vector<std::uint8_t> groups;
+  bool follows_transaction = false;
+  for (const Operation& each : run_.history().operations) {
+    const std::uint8_t group = tenants->owner(each.key).group;
+    // A transaction has its key in its first part.
+    if (follows_transaction && each.part) groups.back() = group;
+    groups.push_back(group);
+    follows_transaction = each.kind == OperationKind::transaction;
+  }
+  const Time to = run_.cut_short_at(workload).value_or(Time{run_.scenario().duration});
+  for (std::size_t group = 0; group < tenants->names.size(); ++group) {
+    const std::string& name = tenants->names[group];
+    const OperationFilter only = [&](std::size_t index) { return groups[index] == group; };
+    auto own =
+        tally_phases(run_.history(), workload, run_.phases(), late_, harmless_, deadlines_, only);
+    for (std::size_t phase = 0; phase < own.size(); ++phase) {
+      if (own[phase].all.operations > 0) tallies[phase].tenants[name] = std::move(own[phase].all);
+    }
+    if (!tallies.back().tenants.contains(name)) continue;
+    of_tenants_[name] = find_outages(*arrivals_of(run_.history(), workload, nullptr, {}, only),
+                                     run_.spans(), Time{run_.scenario().warmup}, to);
+  }
+}
+
 void WorkloadOutages::add_cutoffs() {
   for (const Phase& phase : run_.phases()) {
     const Time begun = phase.to - std::min(brief_outage, (phase.to - phase.from) / 2);
@@ -182,6 +210,10 @@ void WorkloadOutages::add_to_phase(Json& metrics, std::size_t phase) const {
     if (group.region) at = at / "regions" / run_.history().regions[*group.region];
     if (group.side) at = at / "sides" / sides().names[*group.side];
     if (metrics.contains(at)) metrics[at]["outage"] = outage_json(group.outages, from, to);
+  }
+  for (const auto& [name, outages] : of_tenants_) {
+    const auto at = Json::json_pointer("/tenants") / name;
+    if (metrics.contains(at)) metrics[at]["outage"] = outage_json(outages, from, to);
   }
   const Json full = metrics["outage"]["longest"];
   metrics["outage"] = longest_of_any_group(from, to, /*with_start_up=*/!whole);
@@ -243,7 +275,7 @@ void add_outage_of_keys(const Run& run, const Outage& outage, Json& phases) {
 Json understated_percentiles(const Json& metrics) {
   Json names = Json::array();
   add_understated(names, "", metrics);
-  for (const std::string groups : {"kinds", "regions"}) {
+  for (const std::string groups : {"kinds", "regions", "tenants"}) {
     if (!metrics.contains(groups)) continue;
     for (const auto& [name, group] : metrics[groups].items()) {
       add_understated(names, fmt::format("{}.{}.", groups, name), group);

@@ -30,6 +30,8 @@ class WorkloadOutages {
   const ArrivalSummary& summary() const { return summary_; }
   /// That of all operations first.
   const std::vector<Group>& groups() const { return groups_; }
+  /// Adds the tally of each named tenant or group to those of the workload's phases.
+  void tally_tenants(std::uint16_t workload, std::vector<PhaseTally>& tallies);
   /// Adds `outage` to the metrics of a phase, also by kind, region and side, and `recovery_time`.
   /// The number of phases stands for "all".
   void add_to_phase(Json& metrics, std::size_t phase) const;
@@ -50,6 +52,7 @@ class WorkloadOutages {
   Duration late_{0};
   std::vector<bool> harmless_;
   std::vector<Group> groups_;
+  std::map<std::string, std::vector<Outage>> of_tenants_;
   std::vector<Recovery> recoveries_;
 };
 

@@ -96,9 +96,10 @@ class Analyst {
     const std::vector<bool> checked =
         checks ? run_.checked_for_staleness() : std::vector<bool>(history_.workloads.size());
     for (std::uint16_t i = 0; i < history_.scenario_workloads(); ++i) {
-      const WorkloadOutages& clients = outages_.emplace_back(run_, i);
+      WorkloadOutages& clients = outages_.emplace_back(run_, i);
       tallies_.push_back(tally_phases(history_, i, run_.phases(), late(i), clients.harmless(),
                                       clients.deadlines()));
+      clients.tally_tenants(i, tallies_.back());
       series_.emplace_back(history_, i, clients.arrivals(), clients.summary(), run_.interval(),
                            Time{scenario_.duration}, checked, clients.deadlines());
       analysis_.deadlines.push_back(clients.deadlines());
@@ -509,6 +510,7 @@ class Analyst {
           to_json(of_both);
     }
     for (auto& [side, of_side] : tally.sides) json["sides"][side] = to_json(of_side);
+    for (auto& [name, own] : tally.tenants) json["tenants"][name] = to_json(own);
     json["degraded_fraction"] = or_null(tally.all.by_operation(tally.all.degraded));
     const StalenessTally& staleness = tally.staleness;
     const auto if_checked = [&](auto value) { return staleness.reads > 0 ? Json(value) : Json(); };

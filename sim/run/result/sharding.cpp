@@ -6,6 +6,7 @@
 #include <set>
 #include <vector>
 
+#include "sim/components/placement/tenants.hpp"
 #include "sim/run/metrics/own_writes.hpp"
 #include "sim/run/metrics/tally.hpp"
 #include "sim/run/result/sharded_service.hpp"
@@ -59,6 +60,8 @@ class ShardAnalyst : public ShardedService {
   }
 
  private:
+  const Tenants* tenants() const { return run_.scenario().services[position_].tenants.get(); }
+
   /// Returns the times of a resharding or an operation, and how requests fared around it.
   template <class Move>
   summary::Resharding course_of(const Move& move, Time seen_until) const {
@@ -75,6 +78,7 @@ class ShardAnalyst : public ShardedService {
     summary::Resharding record = course_of(move, std::min(move.ended, whole_.to));
     record.unit = has_shards() ? "shard" : "node";
     record.moved = move.moved;
+    if (tenants() != nullptr) record.by_tenant = true;
     record.interrupted = std::ranges::any_of(run_.spans(), [&](const FaultSpan& span) {
       return span.from > move.at && span.from < move.ended &&
              !std::holds_alternative<Change>(run_.scenario().faults[span.fault].fault);
@@ -118,7 +122,8 @@ class ShardAnalyst : public ShardedService {
   /// A change itself lasts for one tick.
   Time after_last_change_of_keys() const {
     const auto popularity = [](const KeySettings& keys) {
-      return std::tuple(keys.kind, keys.count, keys.exponent, keys.hot_keys, keys.hot_operations);
+      return std::tuple(keys.kind, keys.count, keys.exponent, keys.hot_key, keys.hot_keys,
+                        keys.hot_operations);
     };
     Time last = whole_.from;
     for (const std::uint16_t workload : workloads_reaching(run_.scenario(), position_)) {
@@ -153,6 +158,7 @@ class ShardAnalyst : public ShardedService {
     if (taken < std::max(min_factor * even, even + 6 * std::sqrt(even) + 10)) return {};
 
     std::map<Key, double> by_key;
+    std::map<Key, double> by_tenant{{0, 0}};  // A tenant goes by its first key.
     double on_new_keys = 0;
     std::set<std::uint32_t> with_new_keys;
     for (const RequestSpan* each : calls) {
@@ -160,6 +166,8 @@ class ShardAnalyst : public ShardedService {
       if (is_new) with_new_keys.insert(shard_of(*each));
       if (shard_of(*each) != shard) continue;
       ++by_key[each->key];
+      if (tenants() != nullptr && tenants()->of(each->key))
+        ++by_tenant[tenants()->owner(each->key).first];
       if (is_new) ++on_new_keys;
     }
     const auto [key, of_key] = largest_of(by_key);
@@ -168,14 +176,18 @@ class ShardAnalyst : public ShardedService {
     if (explains(shares[shard] * all - even)) reason = "uneven_map";
     if (explains(of_key)) reason = "hot_key";
     if (layout_.ordered && explains(on_new_keys)) reason = "growing_key";
+    const auto [first, of_tenant] = largest_of(by_tenant);
+    const bool is_tenant = explains(of_tenant) && !explains(of_key);
     return {{.shard = service_.view(shard).name,
-             .reason = reason,
+             .reason = is_tenant ? "hot_tenant" : reason,
              .shards = shard_count(time.from),
              .shards_with_new_keys = with_new_keys.size(),
              .key = key,
              .requests = taken / all,
              .keys = shares[shard],
-             .key_requests = of_key / all}};
+             .key_requests = (is_tenant ? of_tenant : of_key) / all,
+             .tenant = is_tenant ? std::optional(tenants()->names[tenants()->owner(first).group])
+                                 : std::nullopt}};
   }
 
   /// Describes the requests that a router scattered to several shards at once.

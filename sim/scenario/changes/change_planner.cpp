@@ -11,8 +11,10 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "sim/components/placement/tenants.hpp"
 #include "sim/core/lists.hpp"
 #include "sim/scenario/changes/rollouts.hpp"
+#include "sim/scenario/changes/spare_hosts.hpp"
 #include "sim/scenario/changes/store_orders.hpp"
 #include "sim/scenario/cluster/cluster.hpp"
 #include "sim/scenario/cluster/read_cluster.hpp"
@@ -184,6 +186,8 @@ class ChangePlanner {
           order(position, steps[2], each);
         } else if (steps[2] == "nodes") {
           resize(position, each);
+        } else if (steps[2] == "isolate") {
+          isolate(position, each.value);
         } else {
           reshard(position, each);
         }
@@ -374,11 +378,12 @@ class ChangePlanner {
            service.model->parameters().find(key) == nullptr;
   }
 
-  /// Whether the pointer sets a number of nodes, hosts or shards, or the place of a leader.
+  /// Whether the pointer sets a number of nodes, hosts or shards, the place of a leader, or a
+  /// tenant to isolate.
   bool is_operation(const std::vector<std::string>& steps) const {
     if (steps[0] != "services" || steps.size() != 3) return false;
     const auto service = std::ranges::find(scenario_.services, steps[1], &ServiceSettings::name);
-    return steps[2] == "nodes" || is_order(*service, steps[2]) ||
+    return steps[2] == "nodes" || steps[2] == "isolate" || is_order(*service, steps[2]) ||
            (steps[2] == "shards" && can_be_sharded(*service->model));
   }
 
@@ -414,6 +419,38 @@ class ChangePlanner {
     }
     step(position).reshard_to = static_cast<std::uint32_t>(*size);
     say(service.name, fmt::format("{}={}", key, *size));
+  }
+
+  /// Adds a shard for one tenant.
+  void isolate(std::uint32_t position, const Located& value) {
+    const ServiceSettings& store = scenario_.services[position];
+    const auto name = reading_.text(value);
+    if (!name) return;
+    const auto refuse = [&](const std::string& why) { reading_.problem(value.pointer, why); };
+    if (!store.is_cluster())
+      return refuse(store.name + R"( is not sharded (use a store with "shards"))");
+    if (!store.tenants)
+      return refuse(store.name + R"( has no tenants (add them to a workload's "keys"))");
+    const Json& written = state_->as_run["services"][store.name];
+    if (!sizes_set(reading_, store.name, "shards").empty() || written.contains("balance") ||
+        written.contains("lost_after"))
+      return refuse(R"(a store that isolates a tenant cannot change its "shards", nor have )"
+                    R"("balance" or "lost_after" (use faultline compare))");
+    const auto& [names, all] = *store.tenants;
+    const auto group = std::ranges::find(names, *name) - names.begin();
+    if (group == std::ssize(names))
+      return refuse(fmt::format(R"(unknown tenant "{}" ({}))", *name, reading_.hint(*name, names)));
+    const auto members = std::ranges::equal_range(all, group, {}, &Tenants::Tenant::group);
+    if (members.size() > 1) return refuse(*name + " is a group of tenants (name a single one)");
+    std::set<std::string>& isolated = isolated_[position];
+    if (!isolated.insert(*name).second)
+      return refuse(*name + " has its own shard already (remove this)");
+    const std::size_t shards = store.initial_size.value_or(store.copies) + isolated.size();
+    if (shards > store.copies)
+      return refuse(store.name + " has no room for a shard (start with fewer)");
+    step(position).reshard_to = static_cast<std::uint32_t>(shards);
+    step(position).isolates = static_cast<std::uint32_t>(members.begin() - all.begin());
+    say(store.name, "isolate=" + *name);
   }
 
   /// What is wrong with the service as it runs, had it this size from the start; empty if nothing.
@@ -577,8 +614,9 @@ class ChangePlanner {
   Reading& reading_;
   Scenario& scenario_;
   std::shared_ptr<Scenario> state_ = std::make_shared<Scenario>();
-  std::vector<Rollouts> rollouts_;               ///< by service
-  std::map<std::uint32_t, StoreOrders> orders_;  ///< by service
+  std::vector<Rollouts> rollouts_;                           ///< by service
+  std::map<std::uint32_t, StoreOrders> orders_;              ///< by service
+  std::map<std::uint32_t, std::set<std::string>> isolated_;  ///< by service
   std::vector<Entry> entries_;
   /// The changes so far, each with the services in which it was rolled back.
   std::vector<std::pair<const ChangeDraft*, std::vector<std::string>>> applied_;

@@ -60,17 +60,24 @@ std::size_t largest_surge(const Json& changes, const std::string& service, std::
 
 }  // namespace
 
-std::set<std::size_t> sizes_set(const Reading& reading, const std::string& service,
-                                const char* key) {
-  std::set<std::size_t> sizes;
+std::vector<Json> values_set(const Reading& reading, const std::string& service, const char* key) {
+  std::vector<Json> values;
   for (const Json& change : member_at(reading.document.root(), {"changes"})) {
     const Json& set = member_at(change, {"set"});
     const auto note = [&](const std::string& pointer) {
-      const Json& size = member_at(set, {pointer});
-      if (size.is_number() && size >= 1 && size <= 1e9) sizes.insert(size.get<std::size_t>());
+      if (set.contains(pointer)) values.push_back(set[pointer]);
     };
     note(pointer_to(pointer_to("/services", service), key));
     if (member_at(change, {"deploy"}) == service) note(key);
+  }
+  return values;
+}
+
+std::set<std::size_t> sizes_set(const Reading& reading, const std::string& service,
+                                const char* key) {
+  std::set<std::size_t> sizes;
+  for (const Json& size : values_set(reading, service, key)) {
+    if (size.is_number() && size >= 1 && size <= 1e9) sizes.insert(size.get<std::size_t>());
   }
   return sizes;
 }

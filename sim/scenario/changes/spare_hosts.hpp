@@ -28,5 +28,7 @@ std::size_t spare_hosts(const Reading& reading, ServiceSettings& service, std::s
 /// The values that changes give `key` of a service.
 std::set<std::size_t> sizes_set(const Reading& reading, const std::string& service,
                                 const char* key);
+/// All values that changes give this key, as they are written.
+std::vector<Json> values_set(const Reading& reading, const std::string& service, const char* key);
 
 }  // namespace faultline

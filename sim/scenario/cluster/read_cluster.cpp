@@ -67,6 +67,8 @@ ClusterReader::ClusterReader(Reading& reading, ObjectReader& object, ServiceSett
   if (!is_dedicated_) hosts_ = count("hosts", max_shards * max_replicas);
   reading.fill(object.at("shards"), shards_);
   sizes_ = sizes_set(reading, store.name, "shards");
+  for (auto added = values_set(reading, store.name, "isolate").size(); added > 0; --added)
+    sizes_.insert(shards_ + added);
   sizes_.erase(sizes_.upper_bound(max_shards), sizes_.end());  // refused when the change is read
   if (!sizes_.empty() || faults_name(reading, store.name + map_suffix))
     store.initial_size = static_cast<std::uint32_t>(shards_);

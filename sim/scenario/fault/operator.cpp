@@ -9,11 +9,11 @@
 namespace faultline {
 namespace {
 
-void reshard(Service& service, std::uint32_t size) {
+void reshard(Service& service, std::uint32_t size, std::optional<std::uint32_t> tenant) {
   std::vector<Resharding>& all = service.view().layout->reshardings;
   const std::uint32_t before = all.empty() ? *service.view().initial_size : all.back().after;
   if (size == before) return;
-  all.push_back({service.world().queue.now(), before, size});
+  all.push_back({service.world().queue.now(), before, size, tenant});
   service.reconfigure();
 }
 
@@ -49,7 +49,7 @@ void Operator::on_change(void* self, std::uint64_t fault) {
       deployment.roll_out(*step.rollout);
     }
     if (step.nodes) deployment.set_nodes(*step.nodes, step.pace);
-    if (step.reshard_to) reshard(*that.services_[step.service], *step.reshard_to);
+    if (step.reshard_to) reshard(*that.services_[step.service], *step.reshard_to, step.isolates);
     for (const StoreOrder& order : step.orders)
       that.stores_.try_emplace(step.service, *that.services_[step.service])
           .first->second.carry_out(order);

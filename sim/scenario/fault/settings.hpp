@@ -118,6 +118,7 @@ struct Change {
     std::optional<Deployment::Rollout> rollout{};
     Deployment::Pace pace{};
     std::optional<std::uint32_t> reshard_to{};  ///< shards, or the members of a ring
+    std::optional<std::uint32_t> isolates{};    ///< This tenant gets the new shard.
     std::vector<StoreOrder> orders{};
   };
   std::vector<Step> steps;

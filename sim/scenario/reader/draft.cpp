@@ -22,14 +22,7 @@ std::optional<std::uint32_t> target_of(const Json& workload,
 }
 
 std::int64_t keys_of(const Json& workload) {
-  const KeySettings usual;
-  const Json& keys = member_at(workload, {"keys"});
-  const auto number = [&](const char* name, std::uint64_t otherwise) {
-    const Json& given = member_at(keys, {name});
-    const double value = given.is_number() ? given.get<double>() : static_cast<double>(otherwise);
-    return static_cast<std::int64_t>(std::clamp(value, 0.0, 1e9));
-  };
-  return number("first", usual.first) + number("count", usual.count);
+  return static_cast<std::int64_t>(key_range_of(workload).second);
 }
 
 double value_size_of(const Json& workload, const std::string& folder) {
@@ -51,6 +44,18 @@ std::string pointer_of(const ServiceSettings& service) {
 }
 
 }  // namespace
+
+std::pair<Key, Key> key_range_of(const Json& workload) {
+  const KeySettings usual;
+  const Json& keys = member_at(workload, {"keys"});
+  const auto number = [&](const char* name, std::uint64_t otherwise) {
+    const Json& given = member_at(keys, {name});
+    const double value = given.is_number() ? given.get<double>() : static_cast<double>(otherwise);
+    return static_cast<Key>(std::clamp(value, 0.0, 1e9));
+  };
+  const Key first = number("first", usual.first);
+  return {first, first + number("count", usual.count)};
+}
 
 double ReadingDraft::core_share(HostId id) const {
   const Host& host = topology().hosts[index_of(id)];
@@ -103,6 +108,17 @@ Bytes ReadingDraft::value_size_for(const ServiceSettings& service) const {
       largest = std::max(largest, value_size_of(workload, reading_.folder));
   }
   return static_cast<Bytes>(std::min(largest, 1e9));
+}
+
+bool ReadingDraft::serves_tenants(const ServiceSettings& service) const {
+  const auto position = static_cast<std::uint32_t>(&service - services().data());
+  for (const Json& workload : member_at(reading_.document.root(), {"workloads"})) {
+    const auto target = target_of(workload, services());
+    if (target && member_at(workload, {"keys"}).contains("tenants") &&
+        !reading_.is_at_fault("/services") && reaches(services(), *target, position))
+      return true;
+  }
+  return false;
 }
 
 void ReadingDraft::refuse(const ServiceSettings& service, std::string_view key,

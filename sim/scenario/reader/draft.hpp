@@ -19,10 +19,15 @@ class ReadingDraft final : public ScenarioDraft, public TopologyDraft {
   Claims claims(const ServiceSettings& service) const override;
   std::int64_t keys_asked_for(const ServiceSettings& service) const override;
   Bytes value_size_for(const ServiceSettings& service) const override;
+  /// Whether a workload with tenants reaches it.
+  bool serves_tenants(const ServiceSettings& service) const;
   void refuse(const ServiceSettings& service, std::string_view key, std::string message) override;
 
  private:
   Reading& reading_;
 };
+
+/// Returns the first key of a workload that has not been read yet, and the key after its last.
+std::pair<Key, Key> key_range_of(const Json& workload);
 
 }  // namespace faultline

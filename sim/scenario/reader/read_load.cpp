@@ -104,6 +104,7 @@ class LoadReader {
     }
     ObjectReader object(reading_, *at);
     object.table(tables::key_count(), &keys);
+    if (object.take("tenants")) keys.tenants = reading_.scenario.tenants;
     std::size_t kinds = 0;
     const auto given = [&](const char* name, KeySettings::Kind kind) {
       const auto value = object.take(name);

@@ -210,6 +210,8 @@ bool is_doubtful(const Reading& reading, const ServiceSettings& service, const s
 void settle(Reading& reading, ServiceSettings& service, const std::string& pointer) {
   ReadingDraft draft(reading);
   const bool knows_upstreams = !reading.is_at_fault(pointer_to(pointer, "upstream"));
+  if (reading.scenario.tenants && draft.serves_tenants(service))
+    service.tenants = reading.scenario.tenants;
   for (const ScenarioRules* rules : reading.registry.rules()) rules->before_settle(draft, service);
   Settlement settlement = ask_model(reading, service);
   service.notes.insert(service.notes.end(), settlement.notes.begin(), settlement.notes.end());

@@ -38,8 +38,8 @@ void read_study(Reading& reading, ObjectReader& root) {
     for (std::size_t i = 0; i < names->value->size(); ++i) {
       const Located entry{&(*names->value)[i], pointer_to(names->pointer, i)};
       const auto name = reading.text(entry);
-      if (name && key == "by" && !is_one_of(*name, {"region", "endpoint"}))
-        reading.problem(entry.pointer, "splits no row (use region or endpoint)");
+      if (name && key == "by" && !is_one_of(*name, {"region", "endpoint", "tenant"}))
+        reading.problem(entry.pointer, "splits no row (use region, endpoint or tenant)");
     }
   }
 }

@@ -15,6 +15,7 @@
 #include "sim/scenario/json/standardized.hpp"
 #include "sim/scenario/presets/read_preset.hpp"
 #include "sim/scenario/prices/pricing.hpp"
+#include "sim/scenario/reader/read_tenants.hpp"
 #include "sim/scenario/reader/reading.hpp"
 #include "sim/scenario/reader/transactions.hpp"
 #include "sim/scenario/scaling/scale_down.hpp"
@@ -125,9 +126,11 @@ void read_start(Reading& reading, ObjectReader& root) {
   read_warmup(reading, root);
   read_prices(reading, root);
   read_topology(reading, root);
+  read_tenants(reading);
   read_services(reading, root);
   price_services(reading);
   read_workloads(reading, root);
+  if (reading.count() == 0) check_tenants(reading);
   if (reading.count() == 0) note_clients(reading.scenario);
   if (reading.count() == 0) announce_transactions(reading.scenario, reading.registry);
   check_detection(reading);

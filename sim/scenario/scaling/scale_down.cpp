@@ -82,6 +82,7 @@ class Shrinker {
       refuse("/scale",
              "what \"changes\" do to services would keep its full size (run it at full size)");
     }
+    if (full_.tenants) refuse("/scale", "tenants cannot be scaled (run it at full size)");
     if (full_.topology.platform_file) {
       refuse("/scale",
              "the hosts and links of a platform file cannot be scaled (run it at full size, or "

@@ -230,10 +230,10 @@ std::vector<std::string> scale_load(WorkloadSettings& workload, double scale,
       keys.kind == KeySettings::Kind::zipfian || keys.kind == KeySettings::Kind::latest;
   if (by_rank && keys.exponent > 0) caveats.push_back(zipf_caveat(full, workload));
   const double hot = keys.hot_keys * static_cast<double>(full.keys.count);
-  if (keys.kind == KeySettings::Kind::hotspot && hot * scale < 1) {
-    caveats.push_back(
-        fmt::format("hot keys do not scale: each takes {} at full size, and less in the run",
-                    share_of_load(full, keys.hot_operations / std::max(1.0, hot))));
+  if (keys.hot_key > 0 || (keys.kind == KeySettings::Kind::hotspot && hot * scale < 1)) {
+    caveats.push_back(fmt::format(
+        "hot keys do not scale: each takes {} at full size, and less in the run",
+        share_of_load(full, keys.hot_key.value_or(keys.hot_operations / std::max(1.0, hot)))));
   }
   return caveats;
 }

@@ -7,7 +7,9 @@
 #include "sim/check/consistency/catalog.hpp"
 #include "sim/check/history/operation.hpp"
 #include "sim/check/isolation/isolation_checks.hpp"
+#include "sim/components/placement/tenants.hpp"
 #include "sim/core/lists.hpp"
+#include "sim/scenario/scenario.hpp"
 #include "sim/scenario/schema/builtin_metrics.hpp"
 
 namespace faultline {
@@ -177,6 +179,19 @@ std::vector<std::string> all_workload_metrics(const std::vector<std::string>& re
     names.push_back(fmt::format("kinds.{}.goodput", name_of(static_cast<OperationKind>(kind))));
   }
   for (const std::string& metric : query_metrics()) names.push_back("kinds.query." + metric);
+  return names;
+}
+
+std::vector<std::string> all_workload_metrics(const Scenario& scenario,
+                                              const std::string& workload) {
+  std::vector<std::string> names = all_workload_metrics(scenario.topology.regions);
+  const auto own = std::ranges::find(scenario.workloads, workload, &WorkloadSettings::name);
+  const auto& tenants = own->keys.tenants;
+  if (!tenants) return names;
+  for (const std::string& tenant : tenants->names) {
+    for (const std::string& metric : grouped_metrics())
+      names.push_back(fmt::format("tenants.{}.{}", tenant, metric));
+  }
   return names;
 }
 

@@ -11,6 +11,8 @@
 
 namespace faultline {
 
+struct Scenario;
+
 /// Dotted paths within a phase of a workload: "availability", "latency.p99".
 const std::vector<std::string>& workload_metrics();
 /// The same of a service of this model: "leader_changes", "hits"; of one that tells of regions,
@@ -44,5 +46,8 @@ std::vector<std::string> all_checks(const Registry& registry);
 
 /// All that may be said of a workload whose clients stand in some of `regions`.
 std::vector<std::string> all_workload_metrics(const std::vector<std::string>& regions);
+/// The same for a workload of `scenario`, with those of its tenants: "tenants.acme.latency.p99".
+std::vector<std::string> all_workload_metrics(const Scenario& scenario,
+                                              const std::string& workload);
 
 }  // namespace faultline

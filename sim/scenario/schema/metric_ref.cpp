@@ -71,7 +71,8 @@ MetricOwners metric_owners(const Scenario& scenario) {
   const std::vector<std::string>& regions = scenario.topology.regions;
   MetricOwners owners;
   for (const WorkloadSettings& workload : scenario.workloads) {
-    MetricOwner& owner = owners.emplace_back(workload.name, false, all_workload_metrics(regions));
+    MetricOwner& owner =
+        owners.emplace_back(workload.name, false, all_workload_metrics(scenario, workload.name));
     for (const auto& [site, share] : workload.from) {
       if (const auto region = site_of(workload, site, regions).region; region < regions.size())
         add_once(owner.regions, regions[region]);

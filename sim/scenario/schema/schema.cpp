@@ -139,7 +139,7 @@ Json variants_schema(const std::string& sentence) {
 Json rows_schema() {
   const Json lists = {
       {"y", list_of({{"type", "string"}}, "the metrics, as --y names them")},
-      {"by", list_of({{"enum", {"region", "endpoint"}}}, "what splits each metric")}};
+      {"by", list_of({{"enum", {"region", "endpoint", "tenant"}}}, "what splits each metric")}};
   return described({{"type", "object"}, {"properties", lists}, {"additionalProperties", false}},
                    "the rows of a study; ignored by a single run");
 }

@@ -271,6 +271,9 @@ const ParameterTable<KeySettings>& key_count() {
       integer("first", &KeySettings::first,
               "first key; use disjoint ranges to give workloads separate keys")
           .between(0, 1e9),
+      number("hot_key", &KeySettings::hot_key, Unit::fraction,
+             "this fraction of the requests goes to one key, and the rest follow the distribution")
+          .between(0.0, 1.0),
       number("away", &KeySettings::away, Unit::fraction,
              "gives each region an equal range of the keys, as the geographic partitioner does; "
              "this fraction of the requests comes from users who are away from their home region")

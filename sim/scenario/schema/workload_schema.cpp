@@ -7,6 +7,7 @@
 #include "sim/components/overload/backoff.hpp"
 #include "sim/components/transport/settings.hpp"
 #include "sim/scenario/reader/read_stages.hpp"
+#include "sim/scenario/reader/read_tenants.hpp"
 #include "sim/scenario/schema/parameter_schema.hpp"
 #include "sim/scenario/schema/tables.hpp"
 #include "sim/scenario/workload/workload.hpp"
@@ -91,6 +92,11 @@ Json arrivals_schema() {
 Json keys_schema() {
   const Json exponent = {
       {"anyOf", {{{"type", "number"}, {"minimum", 0}, {"maximum", 10}}, {{"const", true}}}}};
+  const Json share = {{"anyOf", {{{"type", "number"}, {"minimum", 0}}, quantity(Unit::fraction)}}};
+  const Json count = {{"type", "integer"}, {"minimum", 1}, {"maximum", max_tenants}};
+  const Json group = {{"type", "object"},
+                      {"properties", {{"share", share}, {"count", count}}},
+                      {"additionalProperties", false}};
   return object_of(
       tables::key_count(),
       {{"uniform", described({{"const", true}}, "all keys are equally popular")},
@@ -98,7 +104,10 @@ Json keys_schema() {
         described(exponent, "Zipfian key popularity with this exponent: a few hot keys")},
        {"latest", described(exponent, "like zipfian, with the newest keys the most popular")},
        {"hotspot",
-        described(object_of(tables::hotspot()), "hot keys get a fixed share of the load")}});
+        described(object_of(tables::hotspot()), "hot keys get a fixed share of the load")},
+       {"tenants",
+        by_name({{"anyOf", {share, group}}},
+                "each tenant's share of the keys and requests, or a group of equal tenants")}});
 }
 
 }  // namespace

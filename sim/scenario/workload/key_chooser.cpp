@@ -4,6 +4,7 @@
 #include <bit>
 #include <cmath>
 
+#include "sim/components/placement/tenants.hpp"
 #include "sim/model/key_tags.hpp"
 
 namespace faultline {
@@ -104,10 +105,20 @@ KeyChooser::KeyChooser(const KeySettings& settings)
     range.away.reset();
     ranges_.emplace_back(range);
   }
+  if (!settings.tenants) return;
+  for (const Tenants::Tenant& tenant : settings.tenants->all) {
+    KeySettings range = settings;
+    range.first = tenant.first;
+    range.count = tenant.count;
+    range.tenants.reset();
+    ranges_.emplace_back(range);
+  }
 }
 
 [[gnu::noinline]] std::size_t KeyChooser::choose_home(RandomStream& random,
                                                       std::uint32_t region) const {
+  if (settings_.tenants)
+    return settings_.tenants->of(settings_.first + random.below(first_count_)).value_or(0);
   const std::size_t homes = ranges_.size();
   const std::size_t own = home_for(settings_, region);
   if (settings_.homes[own] != region) return to_size(random.below(homes));
@@ -117,6 +128,7 @@ KeyChooser::KeyChooser(const KeySettings& settings)
 
 Key KeyChooser::choose_beside(RandomStream& random, Key key) const {
   if (ranges_.empty()) return choose_here(random);
+  if (settings_.tenants) return ranges_[settings_.tenants->of(key).value_or(0)].choose_here(random);
   std::size_t home = ranges_.size() - 1;
   while (home > 0 && ranges_[home].settings_.first > key) --home;
   if (key >= settings_.first + first_count_ && (key & home_tag_mask) != 0)
@@ -154,6 +166,13 @@ Key KeyChooser::choose_among(RandomStream& random) const {
   }
   if (settings_.kind == KeySettings::Kind::latest) range->zipf_.grow(range->count_);
   return key;
+}
+
+Key KeyChooser::insert_for_tenant(RandomStream& random) {
+  const std::size_t tenant = choose_home(random, no_region);
+  KeyChooser& range = ranges_[tenant];
+  range.insert();  // It counts the key, which must be unique among all tenants.
+  return range.tagged_.emplace_back((settings_.first + count_++) | tenant_tag(tenant));
 }
 
 }  // namespace faultline

@@ -69,13 +69,16 @@ class KeyChooser {
   Key choose(RandomStream& random) const { return choose(random, no_region); }
   /// The same for a client in `region`, which matters if the keys have home regions.
   Key choose(RandomStream& random, std::uint32_t region) const {
+    if (settings_.hot_key && random.chance(*settings_.hot_key)) return hottest();
     return (ranges_.empty() ? *this : ranges_[choose_home(random, region)]).choose_here(random);
   }
-  /// A further key with the same home region as `key`.
+  /// A further key with the same home region or tenant as `key`.
   Key choose_beside(RandomStream& random, Key key) const;
   /// A new key, the next number after all others. Counts as present at once, so that choices do not
   /// depend on what becomes of the insert. If the keys have homes, it is tagged with the client's.
   Key insert(std::uint32_t region = no_region);
+  /// A new key for a tenant that is drawn by its share. Precondition: the keys have tenants.
+  Key insert_for_tenant(RandomStream& random);
   std::uint64_t count() const { return count_; }
 
  private:
@@ -88,6 +91,10 @@ class KeyChooser {
     return index < first_count_ || tagged_.empty() ? settings_.first + index
                                                    : tagged_[to_size(index - first_count_)];
   }
+  /// The most popular key of a Zipf distribution, in the first range.
+  Key hottest() const {
+    return ranges_.empty() ? settings_.first + scattered_(0) : ranges_.front().hottest();
+  }
   Key choose_among(RandomStream& random) const;
   Key choose_hotspot(RandomStream& random) const;
 
@@ -97,8 +104,8 @@ class KeyChooser {
   std::uint64_t hot_;
   Zipf zipf_;
   Permutation scattered_;
-  std::vector<KeyChooser> ranges_;  ///< With `away`, each home has a chooser of its own.
-  std::vector<Key> tagged_;         ///< These are the inserted keys, if keys have homes.
+  std::vector<KeyChooser> ranges_;  ///< Each tenant has a chooser, as has each home with `away`.
+  std::vector<Key> tagged_;         ///< These are the inserted keys, if they have tags.
 };
 
 }  // namespace faultline

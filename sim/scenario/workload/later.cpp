@@ -9,6 +9,7 @@
 
 #include <fmt/format.h>
 
+#include "sim/components/placement/tenants.hpp"
 #include "sim/core/units.hpp"
 #include "sim/scenario/workload/load_curve.hpp"
 #include "sim/scenario/workload/workload.hpp"
@@ -126,6 +127,12 @@ std::optional<std::string> check_changed_keys(const WorkloadSettings& workload,
     return fmt::format("the keys of a workload that inserts cannot change during a run ({})",
                        use_second_workload);
   }
+  const auto tenants = [](const KeySettings& keys) {
+    return keys.tenants ? *keys.tenants : Tenants();
+  };
+  if (tenants(changed.keys) != tenants(workload.keys))
+    return fmt::format("tenants and their keys cannot change during a run ({})",
+                       use_second_workload);
   if (changed.keys.count <= workload.keys.count) return std::nullopt;
   return fmt::format("the number of keys cannot grow during a run (start with {}, or {})",
                      changed.keys.count, use_second_workload);

@@ -5,6 +5,8 @@
 #include <limits>
 #include <tuple>
 
+#include "sim/components/placement/tenants.hpp"
+
 namespace faultline {
 namespace {
 
@@ -36,7 +38,7 @@ OperationGenerator::OperationGenerator(const WorkloadSettings& settings, std::ui
 [[gnu::noinline]] void OperationGenerator::follow(const WorkloadSettings& settings) {
   if (&settings == settings_) return;
   const auto fields = [](const KeySettings& keys) {
-    return std::tuple(keys.kind, keys.count, keys.first, keys.exponent, keys.hot_keys,
+    return std::tuple(keys.kind, keys.count, keys.first, keys.exponent, keys.hot_key, keys.hot_keys,
                       keys.hot_operations, keys.away);
   };
   if (fields(settings.keys) != fields(settings_->keys)) keys_ = KeyChooser(settings.keys);
@@ -85,7 +87,8 @@ double OperationGenerator::records_per_operation() const {
   if (entry != nullptr && entry->has_key) {
     plan.key = entry->key;
   } else if (plan.kind == OperationKind::insert) {
-    plan.key = keys_.insert(region);
+    plan.key =
+        settings_->keys.tenants ? keys_.insert_for_tenant(streams_.keys) : keys_.insert(region);
   } else {
     plan.key = keys_.choose(streams_.keys, region);
   }
@@ -103,7 +106,15 @@ double OperationGenerator::records_per_operation() const {
     plan.length = static_cast<std::uint32_t>(
         std::min<std::uint64_t>(whole(settings_->scan_length.sample(streams_.sizes), 1),
                                 std::numeric_limits<std::uint32_t>::max()));
+    const Key first = plan.key;
     turn_to_page(plan);
+    if (const auto& tenants = settings_->keys.tenants; tenants && (first & tenant_tag_mask) == 0) {
+      // A scan that would run into the next tenant reads the last rows of its own.
+      const Tenants::Tenant& own = tenants->owner(first);
+      plan.length = static_cast<std::uint32_t>(std::min<std::uint64_t>(plan.length, own.count));
+      plan.skip = static_cast<std::uint16_t>(std::min<std::uint32_t>(plan.skip, plan.length - 1));
+      plan.key = std::min(plan.key, own.first + own.count - plan.length);
+    }
   }
   if (plan.kind == OperationKind::query) {
     plan.key = streams_.operands.below(settings_->query.values);
@@ -139,7 +150,9 @@ void OperationGenerator::turn_to_page(Plan& plan) {
 /// their neighbours are used instead.
 std::vector<Key> OperationGenerator::draw_more_keys(Key first) {
   constexpr int most_draws = 1000;
-  const KeySettings& all = settings_->keys;
+  const KeySettings& given = settings_->keys;
+  const auto all =
+      given.tenants ? given.tenants->owner(first) : Tenants::Tenant{given.first, given.count};
   std::vector<Key> keys{first};
   // With an odd count, the last key has the one before it.
   if (const Key partner = (first - all.first) ^ 1U;

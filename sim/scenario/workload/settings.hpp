@@ -88,6 +88,8 @@ using Arrivals = std::variant<PoissonArrivals, ConstantArrivals, BurstArrivals, 
 
 // ---- keys ---------------------------------------------------------------------------------------
 
+struct Tenants;
+
 struct KeySettings {
   enum class Kind {
     uniform,
@@ -101,10 +103,12 @@ struct KeySettings {
   double exponent = 0.99;
   double hot_keys = 0.2;
   double hot_operations = 0.8;
+  std::optional<double> hot_key{};  ///< This share goes to one key, beside the distribution.
   /// If set, each of `homes` has an equal range of the keys, and this share of a region's requests
   /// is for the range of another region.
   std::optional<double> away{};
   std::vector<std::uint32_t> homes{};  ///< The reader derives these regions, in ascending order.
+  std::shared_ptr<const Tenants> tenants{};  ///< The distribution then applies within each.
 };
 
 /// A transaction reads some keys, each once, and then writes some of them.

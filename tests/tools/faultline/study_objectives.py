@@ -155,7 +155,7 @@ class Rows(ProgramCase):
     def test_unknown_rows_are_refused(self):
         file = write("s.json", ETCD)
         for option, hint in [("--y=recovery_tme", "recovery_time"), ("--y=cost", "prices"),
-                             ("--by=zone", "region or endpoint")]:
+                             ("--by=zone", "region, endpoint or tenant")]:
             self.assertIn(hint, words(call("compare", file, option, status=2).stderr))
         for bad in [{"y": ["p98x"]}, {"by": ["zone"]}]:
             call("validate", write("s.json", ETCD | {"rows": bad}), status=2)

@@ -97,8 +97,8 @@ findings::RowChoice rows_of(const RunOptions& options, findings::RowChoice rows)
     }
   }
   for (const std::string& each : rows.by) {
-    if (!is_one_of(each, {"region", "endpoint"}))
-      refuse("--by " + each, "splits no row (use region or endpoint)");
+    if (!is_one_of(each, {"region", "endpoint", "tenant"}))
+      refuse("--by " + each, "splits no row (use region, endpoint or tenant)");
   }
   return rows;
 }

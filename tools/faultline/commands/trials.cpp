@@ -68,9 +68,8 @@ void check_trial_options(const RunOptions& options, const std::vector<Scenario>&
   }
   for (const std::string& metric : precision->metrics) {
     const bool known = std::all_of(scenarios.begin(), scenarios.end(), [&](const Scenario& each) {
-      const auto all = each.pricing && is_cost_metric(metric)
-                           ? cost_metrics()
-                           : all_workload_metrics(each.topology.regions);
+      const auto all =
+          each.pricing && is_cost_metric(metric) ? cost_metrics() : all_workload_metrics(each, "");
       return std::find(all.begin(), all.end(), metric) != all.end();
     });
     if (known) continue;

@@ -234,12 +234,16 @@ Incident incident_of(const std::string& option, const std::string& value, const 
               "change to " + value};
     const std::string name = value.substr(0, equals);
     const std::size_t dot = name.rfind('.') + 1;
+    const bool isolates = name.substr(dot) == "isolate";
     // At the start of a run these words stand for preferred_leader.
-    if (is_one_of(name.substr(dot), {"leader", "primary", "leader_region", "primary_region"})) {
+    if (isolates ||
+        is_one_of(name.substr(dot), {"leader", "primary", "leader_region", "primary_region"})) {
       const std::string store = dot == 0 ? main_service(written, "--change {}." + value)
                                          : with_service_name(written, name.substr(0, dot - 1));
-      const Json place = with_service_name(written, value.substr(equals + 1));
-      return {{{"set", {{pointer_to("/services", store) + "/leader", place}}}},
+      const std::string named = value.substr(equals + 1);
+      const Json target = isolates ? named : with_service_name(written, named);
+      return {{{"set",
+                {{pointer_to("/services", store) + (isolates ? "/isolate" : "/leader"), target}}}},
               "change to " + value};
     }
     const Json own = assignments_of(written, resolve(written, name, subject),

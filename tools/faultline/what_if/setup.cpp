@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "sim/components/placement/tenants.hpp"
 #include "sim/core/plain_text.hpp"
 #include "sim/experiment/capacity/load.hpp"
 #include "sim/run/wording.hpp"
@@ -271,11 +272,15 @@ std::vector<std::string> setup_of(const Scenario& scenario, bool brief, bool is_
     phrases.back() += fmt::format(" (Zipf {:g})", keys.exponent);
   if (keys.kind == KeySettings::Kind::latest) phrases.back() += " (the newest are hot)";
   if (keys.kind == KeySettings::Kind::hotspot) {
-    phrases.back() +=
-        has_hot_key ? fmt::format(" (one {}gets {:g} % of the requests)",
-                                  keys.away ? "in each region " : "", 100 * keys.hot_operations)
-                    : fmt::format(" ({:g} % of them hot)", 100 * keys.hot_keys);
+    phrases.back() += has_hot_key ? fmt::format(" (one {}gets {:g} % of the requests)",
+                                                keys.away ? "in each region "
+                                                          : (keys.tenants ? "of each tenant " : ""),
+                                                100 * keys.hot_operations)
+                                  : fmt::format(" ({:g} % of them hot)", 100 * keys.hot_keys);
   }
+  if (keys.hot_key)
+    phrases.push_back(fmt::format("one key gets {:g} % of the requests", 100 * *keys.hot_key));
+  if (keys.tenants) phrases.push_back(with_count(keys.tenants->all.size(), "tenant"));
   phrases.push_back(fmt::format("timeout {:g} s", seconds(clients.timeout)));
   if (clients.retry.attempts > 1)
     phrases.push_back("clients retry " +

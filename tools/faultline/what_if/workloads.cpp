@@ -60,8 +60,9 @@ Json mix_with(const Json& workload, const char* kind, const char* instead_of) {
 Json keys_with(const Json& workload, const char* distribution, const Json& value) {
   Json keys;
   for (const char* key : {"count", "first"}) keys[key] = member_at(workload, {"keys", key});
-  if (const Json& away = member_at(workload, {"keys", "away"}); !away.is_null())
-    keys["away"] = away;
+  for (const char* key : {"away", "tenants"}) {
+    if (const Json& given = member_at(workload, {"keys", key}); !given.is_null()) keys[key] = given;
+  }
   keys[distribution] = value;
   return keys;
 }

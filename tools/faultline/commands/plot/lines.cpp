@@ -224,4 +224,20 @@ std::string why_flat(const std::vector<PlotLine>& lines, const PlotPoints& point
   return clauses.size() == 1 ? wording::sentence(*clauses.begin()) : "";
 }
 
+const Json& provocations_of(const std::vector<PlotLine>& lines, const PlotOptions& options) {
+  static const Json none;
+  if (lines.empty() || !options.cdf.empty() || lines[0].metric != options.y[0]) return none;
+  double harm = 0;
+  for (const PlotLine& line : lines) {
+    const double extreme = line.points[line.extremes().first].value;
+    if (line.metric == options.y[0])
+      harm = std::max(harm, line.is_success_rate ? 1 - extreme : extreme);
+  }
+  for (const Json& entry : what_if::catalogue()["conditions"]["metrics"]) {
+    const auto is_it = [&](const Json& path) { return lines[0].path.ends_with(as_typed(path)); };
+    if (std::ranges::any_of(entry["of"], is_it) && harm < entry["shows_from"]) return entry;
+  }
+  return none;
+}
+
 }  // namespace faultline::plot

@@ -38,4 +38,8 @@ std::vector<PlotLine> lines_of(const Json& chart, const PlotOptions& options);
 std::string why_flat(const std::vector<PlotLine>& lines, const PlotPoints& points,
                      const PlotOptions& options);
 
+/// If the first metric of these lines is nearly nothing throughout, returns the entry of
+/// "conditions.metrics" in parts.json that may provoke it. Otherwise it returns null.
+const Json& provocations_of(const std::vector<PlotLine>& lines, const PlotOptions& options);
+
 }  // namespace faultline::plot

@@ -65,6 +65,8 @@ CLI::App* add_plot_command(CLI::App& app, plot::PlotOptions& options) {
   command->add_flag("--open", run.open, "open the chart");
   command->add_flag("--skip-invalid", options.skip_invalid,
                     "skip points that are not valid scenarios (such as R > N)");
+  command->add_flag("--no-reruns", run.no_reruns,
+                    "add no fault or region to a chart whose metric hardly shows");
   add_override_options(*command, run.overrides, run.seed);
   command->add_option("-j,--jobs", run.jobs, "parallel runs");
   command->footer(

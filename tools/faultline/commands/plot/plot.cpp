@@ -11,6 +11,7 @@
 
 #include "sim/core/escape.hpp"
 #include "sim/core/plain_text.hpp"
+#include "sim/experiment/jobs/batch.hpp"
 #include "sim/experiment/jobs/outputs.hpp"
 #include "sim/experiment/refuse.hpp"
 #include "sim/experiment/sweep/results.hpp"
@@ -20,6 +21,7 @@
 #include "tools/faultline/commands/drawing.hpp"
 #include "tools/faultline/commands/lesson.hpp"
 #include "tools/faultline/commands/plot/answer.hpp"
+#include "tools/faultline/commands/plot/lines.hpp"
 #include "tools/faultline/commands/plot/operations.hpp"
 #include "tools/faultline/commands/plot/rows.hpp"
 #include "tools/faultline/commands/plot/runs.hpp"
@@ -27,6 +29,7 @@
 #include "tools/faultline/terminal/browser.hpp"
 #include "tools/faultline/terminal/console.hpp"
 #include "tools/faultline/what_if/setup.hpp"
+#include "tools/faultline/what_if/study.hpp"
 
 namespace faultline {
 namespace plot {
@@ -354,16 +357,68 @@ int write_lesson(const PlotOptions& options, const Json& size) {
                      {{"size", size}, {"title", options.title}, {"heading", csv_heading}});
 }
 
-int write_chart(PlotOptions& options, const Json& size) {
-  const std::string& out = options.run.out;
+/// A chart with its runs, and with the defaults of its options.
+struct SimulatedChart {
+  PlotOptions options;
   PlotPoints points = checked_points(options);
+  Json chart{};
+
+  /// Throws Unfinished.
+  void simulate() {
+    if (const int status = run_points(points.all, options); status != exit_ok)
+      throw Unfinished{status};
+    chart = chart_of(points, options);
+    chart["notes"] = Json::array();
+  }
+  const Json& provocations() const { return provocations_of(lines_of(chart, options), options); }
+};
+
+/// Replaces a chart that shows next to nothing with that of the first usual condition that provokes
+/// its metric. A file, a fault and a rising load are questions that stay as they were asked.
+void provoke(SimulatedChart& drawn, const PlotOptions& typed) {
+  what_if::Edits given = typed.run.overrides;
+  given.insert(given.end(), {typed.x, typed.series});
+  if (typed.run.no_reruns || is_one_of(typed.x_name(), {"load", "throughput"}) ||
+      std::ranges::any_of(given, what_if::is_incident) ||
+      std::ranges::any_of(typed.run.scenarios, what_if::names_file))
+    return;
+  for (const Json& condition : member_at(drawn.provocations(), {"conditions"})) {
+    const what_if::Edits edits = condition["edits"];
+    if (what_if::merged(given, edits).size() < given.size() + edits.size()) continue;
+    PlotOptions options = typed;
+    options.run.overrides.append_range(edits);
+    try {
+      SimulatedChart tried{options};
+      tried.simulate();
+      if (!tried.provocations().is_null()) continue;
+      tried.chart["notes"].push_back(
+          fmt::format("The runs have {}, since the effect hardly shows otherwise.",
+                      as_typed(condition["when"])));
+      console().warn(
+          fmt::format("{} hardly shows as typed, so the chart adds {} (--no-reruns adds nothing)",
+                      typed.y[0], what_if::options_text(edits)));
+      drawn = std::move(tried);
+      return;
+    } catch (const BadInput&) {  // The condition does not fit these designs.
+    }
+  }
+}
+
+int write_chart(const PlotOptions& typed, const Json& size) {
+  SimulatedChart drawn{typed};
+  auto& [options, points, chart] = drawn;
+  const std::string out = options.run.out;
   check_output_file(out, points.inputs);
+  const bool is_stored = !points.all.front().summary.is_null();
+  try {
+    drawn.simulate();
+    if (!is_stored) provoke(drawn, typed);
+  } catch (const Unfinished& end) {
+    return end.status;
+  }
   console().warn(fmt::format("the chart assumes: {}", fmt::join(shared_assumptions(points), "; ")));
-  if (const int status = run_points(points.all, options); status != exit_ok) return status;
-  Json chart = chart_of(points, options);
   chart["size"] = size;
   const findings::Page page = page_of_chart(chart, points, options);
-  chart["notes"] = Json::array();
   for (const findings::Finding& each : page.findings) {
     if (each.id == "flat") chart["notes"].push_back(each.text());
   }

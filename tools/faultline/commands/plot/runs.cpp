@@ -148,14 +148,10 @@ double capacity_of(const PlotPoint& point, const PlotOptions& options) {
 
 /// Each line of --x throughput begins at its own load, and ends above its capacity.
 int simulate_loads(std::vector<PlotPoint>& points, const PlotOptions& options) {
-  try {
-    for (const PlotPoint& point : std::vector(points)) {
-      const double capacity = capacity_of(point, options);
-      for (const double share : {0.3, 0.6, 0.85, 1.0, 1.2})
-        points.push_back(at_load(point, share * capacity));
-    }
-  } catch (const Unfinished& end) {
-    return end.status;
+  for (const PlotPoint& point : std::vector(points)) {
+    const double capacity = capacity_of(point, options);
+    for (const double share : {0.3, 0.6, 0.85, 1.0, 1.2})
+      points.push_back(at_load(point, share * capacity));
   }
   if (const int status = simulate_points(points, options); status != exit_ok) return status;
   for (PlotPoint& point : points)
