@@ -107,7 +107,7 @@ void add_trends(const ComparedRuns& runs, std::vector<Timeline>& timelines) {
   if (!worst || worst->group == summary::HarmClass::failures ||
       (runs.size() > 1 && worst->harm == "latency.p90"))
     return;
-  const auto& [of, path, phase, kind, region] = worst->quantity;
+  const auto& [of, path, phase, kind, region, tenant] = worst->quantity;
   const bool is_stale = worst->group == summary::HarmClass::wrong_answers;
   const bool is_median = path == "latency.p50" && kind.empty();
   auto [series, title] =

@@ -10,7 +10,7 @@ using summary::HarmClass, summary::MetricRef, summary::RunHarm;
 
 /// A run's sentence names only its worst harm of one subject.
 std::string subject_of(const RunHarm& harm) {
-  const auto& [of, path, phase, kind, region] = harm.quantity;
+  const auto& [of, path, phase, kind, region, tenant] = harm.quantity;
   if (path == "availability" || path == "outage.longest") return "availability of " + of;
   if (path == "stale_fraction" || path == "missed_own_writes" || path == "backward_reads")
     return "staleness";
