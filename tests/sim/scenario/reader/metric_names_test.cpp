@@ -42,7 +42,7 @@ TEST_CASE("every figure that is not a plain number has the unit of its kind") {
                                  "degraded_fraction", "stale_fraction", "missed_own_writes",
                                  "backward_reads"});
   CHECK(measured_in(Unit::rate, workload_metrics()) ==
-        std::vector<std::string>{"throughput", "goodput"});
+        std::vector<std::string>{"throughput", "goodput", "capacity"});
   CHECK(measured_in(Unit::size, workload_metrics()).empty());
   const std::vector<std::string> of_store = service_metrics(model<MadeUp>());
   CHECK(measured_in(Unit::duration, of_store) ==

@@ -150,6 +150,19 @@ TEST_CASE("hotspot: the hot share of the operations, evenly over the hot keys") 
   CHECK(counts[99] > 500 - 4.5 * std::sqrt(500.0));
 }
 
+TEST_CASE("a hot key takes its share, and the others keep their distribution") {
+  KeySettings settings = keys_of(KeySettings::Kind::zipfian, 3);
+  settings.exponent = 1;
+  settings.hot_key = 0.45;
+  KeyChooser chooser(settings);
+  auto counts = counts_by_key(chooser, 3, 200'000);
+  std::ranges::sort(counts, std::greater{});
+  // Zipf's law divides the other 55 % as 6 : 3 : 2.
+  CHECK(std::abs(counts[0] - 150'000) < 1000);
+  CHECK(std::abs(counts[1] - 30'000) < 1000);
+  CHECK(std::abs(counts[2] - 20'000) < 1000);
+}
+
 TEST_CASE("hotspots at their limits stay inside the keys") {
   for (const double hot_keys : {0.0, 1.0}) {
     for (const double hot_operations : {0.0, 1.0}) {

@@ -4,12 +4,13 @@
 usage: tests/sim/scenario/workload/tenants.py FAULTLINE
 """
 import copy
+import re
 import sys
 import unittest
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[3] / "support"))
-from program import Findings, ProgramCase, faultline, output, played, result_of  # noqa: E402
+from program import Findings, ProgramCase, faultline, output, played, result_of, write  # noqa: E402
 
 TENANTS = {"acme": "30%", "small": {"count": 200}}
 # Round robin gives each of 4 shards 50 small tenants, or 17.5 %. The first also has acme: 47.5 %.
@@ -82,6 +83,13 @@ class Shares(ProgramCase):
         for bound, status in ("1s", 0), ("1us", 1):
             expect = [{"metric": "tenants.acme.latency.p99", "below": bound}]
             faultline("run", design(expect=expect), status=status)
+
+    def test_a_study_has_a_row_for_each_tenant(self):
+        # 500 requests a second for 4 s, of which acme sends 30 %.
+        file = write("s.json", design())
+        for words in ("--by", "tenant", "--y", "operations"), ("--y", "operations of acme"):
+            row = re.search(r"operations of acme +(\d+)", output("compare", file, *words))
+            self.assertAlmostEqual(int(row[1]), 600, delta=80)
 
     def test_options_keep_the_tenants(self):
         result = result_of(design({**STORE, "data_size": "10MB"}), "--keys", "zipf",

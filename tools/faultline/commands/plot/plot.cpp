@@ -374,17 +374,21 @@ struct SimulatedChart {
 };
 
 /// Replaces a chart that shows next to nothing with that of the first usual condition that provokes
-/// its metric. A file, a fault and a rising load are questions that stay as they were asked.
+/// its metric. A file and a rising load stay as they were asked, and so does whatever was typed.
 void provoke(SimulatedChart& drawn, const PlotOptions& typed) {
+  const auto has_fault = [](const what_if::Edits& edits) {
+    return std::ranges::any_of(edits, what_if::is_incident);
+  };
   what_if::Edits given = typed.run.overrides;
   given.insert(given.end(), {typed.x, typed.series});
   if (typed.run.no_reruns || is_one_of(typed.x_name(), {"load", "throughput"}) ||
-      std::ranges::any_of(given, what_if::is_incident) ||
       std::ranges::any_of(typed.run.scenarios, what_if::names_file))
     return;
   for (const Json& condition : member_at(drawn.provocations(), {"conditions"})) {
     const what_if::Edits edits = condition["edits"];
-    if (what_if::merged(given, edits).size() < given.size() + edits.size()) continue;
+    if (what_if::merged(given, edits).size() < given.size() + edits.size() ||
+        (has_fault(given) && has_fault(edits)))
+      continue;
     PlotOptions options = typed;
     options.run.overrides.append_range(edits);
     try {
@@ -420,7 +424,11 @@ int write_chart(const PlotOptions& typed, const Json& size) {
   chart["size"] = size;
   const findings::Page page = page_of_chart(chart, points, options);
   for (const findings::Finding& each : page.findings) {
-    if (each.id == "flat") chart["notes"].push_back(each.text());
+    // A caption is for readers who know neither the names of metrics nor the options.
+    std::string note = each.text();
+    for (const std::string& name : options.y) replace_all(note, name, wording::in_words(name));
+    replace_all(note, " (add --trials 5)", "");
+    if (each.id == "flat") chart["notes"].push_back(note);
   }
   if (out.ends_with(".csv")) {
     write_file(out, [&](std::ostream& file) { write_csv(chart, options, file); });

@@ -100,6 +100,19 @@ class Charts(ProgramCase):
         self.assertAlmostEqual(max(row["x"] for row in marks(spec, "x")), 2000, delta=60)
         self.assertIn("overloaded", marks(spec, "label")[0]["label"])
 
+    def test_a_metric_that_hardly_shows_is_provoked(self):
+        # 100 writes a second that wait 200 ms to be sent: a crash of the primary takes about 20.
+        words = "postgres:async postgres:sync --load 400/s --crash leader@3s+40s --y lost_writes"
+        [lost, safe] = values(words)
+        self.assertAlmostEqual(lost, 20, delta=12)
+        self.assertEqual(safe, 0)
+        caption = " ".join(chart(words)["title"]["subtitle"])
+        self.assertIn("a replication delay of 200 ms", caption)
+        self.assertLess(max(values(f"{words} --no-reruns")), 2)
+        quorums = "quorum:ap --x R=1,3 --duration 3s --y stale_reads"
+        self.assertGreater(max(values(quorums)), 0.1)
+        self.assertNotIn("stale_reads", " ".join(chart(f"{quorums} --no-reruns")["title"]["subtitle"]))
+
     def test_the_limit_is_the_one_that_run_names(self):
         spec = chart("postgres --keys 1 --writes 100% --load 2000/s --x throughput --y p99")
         self.assertIn("limited by the row locks", " ".join(spec["title"]["subtitle"]))
