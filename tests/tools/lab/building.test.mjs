@@ -155,6 +155,17 @@ test('a crash behind DNS or a registry outlasts the addresses that clients cache
   }
 });
 
+test('Redis as a cache builds the same design before and after its database', async () => {
+  const designs = [];
+  for (const first of [['Redis as a cache', 'PostgreSQL'], ['PostgreSQL', 'Redis as a cache']]) {
+    if (await state(({file}) => file.value !== null)) await click('Gallery');
+    await click('New design');
+    for (const part of [...first, 'Application']) await click(part);
+    designs.push(await scenario());
+  }
+  assert.deepEqual(designs[1], designs[0]);
+});
+
 test("a lesson's name opens its section, from the terminal", needsServer('its argument'), async (t) => {
   const named = await startLab({args: ['chain_replication/latency']});
   t.after(named.stop);

@@ -79,7 +79,7 @@ test('the palette wires parts as a chain does', (t) => {
   ];
   for (const [chain, clicks] of [
     ['limiter+lb+app+redis+postgres', 'app+postgres+cache+load_balancer+rate_limiter'],
-    ['redis+postgres', 'postgres+cache'],
+    ['app+redis+postgres', 'postgres+cache'],
     ['nginx+autoscaler+app+kafka+worker', 'app+kafka+worker+nginx+kubernetes-hpa'],
   ]) {
     execFileSync(program, ['init', chain], {cwd: folder, stdio: 'pipe'});
@@ -89,12 +89,15 @@ test('the palette wires parts as a chain does', (t) => {
 });
 
 test('the order of adding does not change a cached design', () => {
+  const usual = build(application, database, cache).scenario;
+  assert.deepEqual(usual.services.app.endpoints, cached);
   for (const order of [
     [application, cache, database],
     [database, application, cache],
     [cache, database],
+    [database, cache],
   ]) {
-    assert.deepEqual(build(...order).services.app.endpoints, cached);
+    assert.deepEqual(build(...order).scenario, usual);
   }
 });
 

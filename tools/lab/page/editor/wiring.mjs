@@ -305,8 +305,8 @@ export function addService(draft, part, near = '') {
         : find('broker')) ?? add('broker');
   } else if (role === 'pool') upstream = find('store') ?? add('store');
   else if (role === 'cache' && !find('application')) {
-    upstream = find('store') ?? (caller && add('store'));
-    if (!upstream) return addService(draft, part, add('application'));
+    if (!caller) return addService(draft, part, add('application'));
+    upstream = find('store') ?? add('store');
   } else if (role === 'front' || role === 'controller') {
     upstream = caller ?? add('application');
     if (role === 'front' && model !== 'load_balancer') upstream = entry();
