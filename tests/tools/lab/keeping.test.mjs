@@ -1,12 +1,14 @@
 // Ways to lose work, one by one. $PICTURES names a folder for screenshots.
 import assert from 'node:assert/strict';
+import {execFileSync} from 'node:child_process';
 import {once} from 'node:events';
 import {readFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {after, test} from 'node:test';
 
+import {splitPin} from '../../../tools/lab/page/share/link.mjs';
 import {
-  closeBrowser, needsServer, openPage, startLab, startServer, withState,
+  closeBrowser, needsServer, openPage, program, startLab, startServer, withState,
 } from './lab.mjs';
 import {eventually, Tab} from './tabs.mjs';
 
@@ -73,6 +75,40 @@ test('the gallery lists a saved design, and Back brings its pin', async (t) => {
   await tab.shows(design('Second', true, 'First'));
   await tab.done();
   await picture(tab, 'pin-after-back');
+});
+
+test('Save keeps a pin, and Save as leaves the first file alone', async (t) => {
+  const {lab, tab, page} = await begin(t);
+  const reopen = async (name) => {
+    await tab.click('Gallery');
+    await page.locator('#gallery-saved').getByText(name).click();
+  };
+  await tab.pin();
+  await tab.rename('Second');
+  await tab.save('pair');
+  await reopen('pair.json');
+  await tab.shows(design('Second', false, 'First'));
+  assert.doesNotMatch(await withState(page, ({text}) => text.value), /First/);
+  if (lab.folder) execFileSync(program, ['validate', 'pair.json'], {cwd: lab.folder});
+
+  await tab.pin();
+  await tab.rename('Third');
+  await tab.click('Save as');
+  await page.getByLabel('File name').fill('single');
+  await tab.click('Save');
+  await page.getByText('Saved single.json').waitFor();
+  await reopen('single.json');
+  await tab.shows(design('Third', false));
+  await reopen('pair.json');
+  await tab.shows(design('Second', false, 'First'));
+  assert.equal(tab.questions, 0);
+});
+
+test('a damaged pin stays a comment', () => {
+  for (const pin of ['{', 'null', '{"pinned": 1}', '{"pinned": "{}"}']) {
+    const text = `{}\n// Pinned in faultline lab: ${pin}\n`;
+    assert.deepEqual(splitPin(text), {text, pin: '', comparison: null});
+  }
 });
 
 test('an opened file is saved under its own name, but not over a newer version', async (t) => {

@@ -37,11 +37,11 @@ export const recall = (entry) =>
 /** @param {string} entry  The ids of entries sort by age. */
 export function remember(entry) {
   const {file, lesson, text, time, hasOwnEdits} = state;
-  const {id, version, name, writable, text: savedText} = file.value ?? {};
+  const {id, version, name, writable, text: savedText, pin = ''} = file.value ?? {};
   const snapshot = {
     ...{entry, place, runs: lesson.value?.runs, file: id, version, address: location.hash},
     ...{text, hasOwnEdits, time: time.peek(), ...ofEntry, ...ofTab},
-    ...(writable && {original: {name, text: savedText}}),
+    ...(writable && {original: {name, text: savedText + pin}}),
   };
   const write = (/** @type {number} */ steps) => {
     const last = (/** @type {string[]} */ all) => all.slice(Math.max(all.length - steps, 0));

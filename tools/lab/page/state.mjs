@@ -7,13 +7,14 @@ import * as api from './api.mjs';
 import {applyEdit, emptyDesign, parse} from './editor/text.mjs';
 import {Lane} from './lane.mjs';
 import {withAssignments} from './panels/edits.mjs';
+import {splitPin} from './share/link.mjs';
 import {variantsOf} from './variants.mjs';
 
 /**
  * @typedef {import('./lane.mjs').Run} Run
  * @typedef {(string | number)[]} Path
- * @typedef {{id: string, name: string, text: string, version: any, writable: boolean}} File
- *   As last read or saved.
+ * @typedef {{id: string, name: string, text: string, version: any, writable: boolean,
+ *   pin?: string}} File  As last read or saved. Its whole content is the text and then the pin.
  * @typedef {{kind: string, name?: string, service?: string, from?: string, to?: string,
  *   index?: number, lane?: number}} Selection
  */
@@ -208,12 +209,13 @@ export const openFile = (id, {discards, rewrite, prepare} = {}) =>
   attempt(async () => {
     if (!discards && !mayLeave()) return;
     const opened = id === null ? null : await api.open(id);
-    if (opened && !opened.text) opened.text = emptyDesign;
-    if (opened && rewrite) opened.text = rewrite(opened.text);
+    const {text: own, pin, comparison: pinned} = splitPin(opened?.text || emptyDesign);
+    if (opened) Object.assign(opened, {text: rewrite?.(own) ?? own, pin});
     player.pause();
     batch(() => {
       lanes.forEach((lane) => lane.clear());
-      selection.value = dialog.value = comparison.value = ghost.value = null;
+      selection.value = dialog.value = ghost.value = null;
+      comparison.value = pinned;
       lesson.value = startTime.value = original.value = suggestedText.value = null;
       openings.value++;
       past.value = future.value = displaced.value = [];
@@ -268,8 +270,8 @@ effect(() => {
     if (!known || changed.version === known.version) return;
     const replacesEdits = isEdited.value;
     batch(() => {
-      file.value = {...known, ...changed};
-      if (changed.text !== known.text) takeFileText(replacesEdits);
+      file.value = {...known, ...changed, ...splitPin(changed.text)};
+      if (file.value.text !== known.text) takeFileText(replacesEdits);
     });
   });
 });

@@ -107,7 +107,10 @@ function Tools() {
     </div>
     <${Menu} label="Export"
       items=${{'Scenario (JSON)': downloadScenario, ...(state.run.value && exports())}} />
-    <button class=${state.isEdited.value ? 'primary' : ''} onClick=${save} title="Ctrl+S">Save</button>`;
+    <div class="segments">
+      <button class=${state.isEdited.value ? 'primary' : ''} onClick=${() => save()} title="Ctrl+S">Save</button>
+      <button onClick=${() => save(true)}>Save as</button>
+    </div>`;
 }
 
 /** @param {{section: import('../lesson/entry.mjs').Section}} props */

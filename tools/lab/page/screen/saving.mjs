@@ -3,7 +3,8 @@ import {batch, signal} from '@preact/signals';
 import {html} from 'htm/preact';
 
 import * as api from '../api.mjs';
-import {attempt, commitField, file, openings, original, suggestedText, text, toast} from '../state.mjs';
+import {pinOf} from '../share/link.mjs';
+import {attempt, commitField, comparison, file, openings, original, suggestedText, text, toast} from '../state.mjs';
 
 /** While the dialog is open: why the last save failed, or ''. */
 const asking = signal(/** @type {string | null} */ (null));
@@ -17,14 +18,15 @@ export const storageWarning =
 async function write(name) {
   if (!file.value) return;
   const [{id, version}, written, opening] = [file.value, text.value, openings.value];
+  const pin = pinOf(comparison.value);
   // An identical file under another name, such as a backup, is not the one that was opened.
   const replaced = original.value?.name === name ? original.value?.text : undefined;
   try {
-    const saved = await api.save({id, version, name, text: written, original: replaced});
+    const saved = await api.save({id, version, name, text: written + pin, original: replaced});
     toast(`Saved ${saved.name}.`);
     if (openings.value !== opening) return;
     batch(() => {
-      file.value = {...saved, text: written};
+      file.value = {...saved, text: written, pin};
       asking.value = original.value = suggestedText.value = null;
     });
   } catch (/** @type {any} */ error) {
@@ -37,9 +39,9 @@ async function write(name) {
 /** @type {Promise<unknown>} Each save needs the version that the one before has left. */
 let lastSave = Promise.resolve();
 
-export function save() {
+export function save(asksForName = false) {
   commitField();
-  if (file.value?.writable) lastSave = lastSave.then(() => write());
+  if (file.value?.writable && !asksForName) lastSave = lastSave.then(() => write());
   else asking.value = '';
 }
 
@@ -52,7 +54,7 @@ export function SaveAs() {
     write(nameIn(event.target));
   };
   const downloadText = (/** @type {any} */ {target}) =>
-    download(nameIn(target.form), () => new Blob([text.value]));
+    download(nameIn(target.form), () => new Blob([text.value, pinOf(comparison.value)]));
   const {name = 'my-design.json'} = (file.value?.writable ? file.value : original.value) ?? {};
   const open = (/** @type {HTMLDialogElement | null} */ element) => {
     if (element && !element.open) element.showModal();

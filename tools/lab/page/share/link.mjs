@@ -78,3 +78,23 @@ export async function decodeLink(link) {
   }
   throw new Error('This link unpacks to over 1 MB, the limit. Ask for the scenario file.');
 }
+
+const pinMarker = '\n// Pinned in faultline lab: ';
+
+/** A saved file has its pin in a last comment, so it remains a scenario for every release.
+ * @param {Design['comparison']} comparison */
+export const pinOf = (comparison) =>
+  comparison && 'pinned' in comparison ? `${pinMarker}${JSON.stringify(comparison)}\n` : '';
+
+/** Separates a file's scenario from that comment. A damaged pin stays a comment.
+ * @param {string} whole */
+export function splitPin(whole) {
+  const [pin = '', json = ''] = new RegExp(`${pinMarker}(.*)\\s*$`).exec(whole) ?? [];
+  try {
+    const own = JSON.parse(json);
+    const {comparison = null} = designOf(JSON.stringify({text: own.pinned, comparison: own}));
+    return {text: whole.slice(0, -pin.length), pin, comparison};
+  } catch {
+    return {text: whole, pin: '', comparison: null};
+  }
+}

@@ -3,18 +3,8 @@ import {runsIn} from '../../../course/experiment.mjs';
 import {getGallery} from '../api.mjs';
 import {same} from '../editor/text.mjs';
 import {allSections, openSection} from '../lesson/entry.mjs';
-import {
-  comparison,
-  file,
-  isEmpty,
-  lesson,
-  openFile,
-  original,
-  show,
-  suggestedText,
-  tab,
-  text,
-} from '../state.mjs';
+import {comparison, file, isEmpty, lesson, openFile, original, show, suggestedText, tab, text} from '../state.mjs';
+import {splitPin} from './link.mjs';
 
 /** @type {string[] | undefined} They do not change, and each edit's address needs them. */
 let shippedIds;
@@ -50,8 +40,9 @@ function hasRuns({runs: first, experiments, changes, files}, runs) {
 export async function openDesign(design, name) {
   const prepare = () => {
     original.value = {name, text: design.text};
-    show((suggestedText.value = design.text));
-    comparison.value = design.comparison ?? null;
+    const own = splitPin(design.text);
+    show((suggestedText.value = own.text));
+    comparison.value = design.comparison ?? own.comparison;
     if (!lesson.value && !isEmpty.value) tab.value = 'Settings';
   };
   const section = allSections().find(({id}) => id === design.section);
