@@ -114,12 +114,12 @@ export const inLines = (names, labels = names) => ({
   labelExpr: `(${JSON.stringify(Object.fromEntries(names.map((name, i) => [name, wrapped(labels[i], 28)])))})[datum.label]`,
 });
 
-/** Colour and dash by series, in the order of `names`; one alone needs no legend. */
-export function bySeries(names) {
+/** Colour and dash by series, by their places in `order`; one alone needs no legend. */
+export function bySeries(names, order = names) {
   // When the colours repeat, they do so with other dashes.
   const scale = (range, shift = 0) => ({
     domain: names,
-    range: names.map((_, i) => range[(i + shift * Math.floor(i / range.length)) % range.length]),
+    range: names.map((name) => order.indexOf(name)).map((i) => range[(i + shift * Math.floor(i / range.length)) % range.length]),
   });
   // The symbol is a line, also where points lie on it, and long enough for its dashes.
   const legend =

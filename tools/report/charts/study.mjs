@@ -1,4 +1,5 @@
 // One condition of a study: a small chart over time for each design, on shared axes.
+import {groupBy} from '../lists.mjs';
 import {bySeries, configOf, wrapped} from '../theme.mjs';
 import {listed} from '../words.mjs';
 import {axisOfLatencies, axisOfShares, faultLayers} from './common.mjs';
@@ -16,11 +17,15 @@ import {exactAxis, framed} from './spec.mjs';
 const maxColumns = 4;
 const height = 120;
 const mark = {type: 'line', interpolate: 'step-after'};
+const isInstant = (/** @type {{from: number, to?: number}} */ {from, to}) => (to ?? Infinity) - from < 1e-3;
 
 /** A line's label begins with the design, which the panel names. @type {(cell: Cell) => Line[]} */
 const servedLines = ({design, timeline: {lines = []}}) =>
   lines.map(({label, served = []}) => {
-    const who = label.slice(design.length).replace(/^, /, '').replace(/^ /, 'clients ');
+    const named = label.replace(/ elsewhere$/, ' in ');
+    const place = lines.find((other) => named !== label && other.label.startsWith(named))?.label.slice(named.length);
+    const whole = place ? label.replace(/elsewhere$/, `outside ${place}`) : label;
+    const who = whole.slice(design.length).replace(/^, /, '').replace(/^ /, 'clients ');
     return {series: who || 'all clients', steps: served};
   });
 
@@ -64,12 +69,13 @@ const pointsOf = ({series, steps}, {from, to}) =>
 
 /**
  * Returns null if no design ran. A design without a cell keeps its place, so that the rows align.
- * @type {(condition: string, designs: string[], cells: Cell[]) => object | null}
+ * A line has the same colour in every row of `all`, the cells of the whole study.
+ * @type {(condition: string, designs: string[], cells: Cell[], all?: Cell[]) => object | null}
  */
-export function conditionChart(condition, designs, cells) {
+export function conditionChart(condition, designs, cells, all = cells) {
   if (cells.length === 0) return null;
   const {noun, linesOf, y, about} = subjectOf(cells);
-  const names = [...new Set(cells.flatMap(linesOf).map(({series}) => series))];
+  const [names, known] = [cells, all].map((some) => [...new Set(some.flatMap(linesOf).map(({series}) => series))]);
   const end = Math.max(...cells.map(({timeline}) => timeline.to));
   const columns = Math.ceil(designs.length / Math.ceil(designs.length / maxColumns));
   const width = Math.floor(760 / columns) - 20;
@@ -82,20 +88,24 @@ export function conditionChart(condition, designs, cells) {
     const encoding = {
       x: exactAxis('time', 'time (s)', [0, end], {tickCount: 4, grid: false}),
       y: {field: 'value', type: 'quantitative', ...y, scale, ...inner},
-      ...bySeries(names),
+      ...bySeries(names, known),
     };
     // The subtitle names the faults, since a small chart has no room for their labels.
-    const shades = faultLayers(cell?.timeline.faults ?? [], end).slice(0, 1);
+    const own = cell?.timeline.faults ?? [];
+    const shades = faultLayers(own, end).slice(0, 1);
+    const rules = {data: {values: own.filter(isInstant)}, mark: 'rule', encoding: {x: {field: 'from', type: 'quantitative'}}};
     const text = wrapped(cell ? design : `${design} (not run)`, width / 7);
     return {
       title: {text, fontSize: 12, frame: 'group', offset: 2, limit: width},
       width,
       height,
-      layer: [...shades, {data: {values}, mark, encoding}],
+      layer: [...shades, ...(own.some(isInstant) ? [rules] : []), {data: {values}, mark, encoding}],
     };
   });
-  const faults = cells.flatMap(({timeline}) => timeline.faults ?? []).map(({start}) => start);
-  const shaded = faults.length > 0 ? `; shaded: ${listed([...new Set(faults)])}` : '';
+  const faults = cells.flatMap(({timeline}) => timeline.faults ?? []);
+  const shaded = [...groupBy(faults, (each) => (isInstant(each) ? 'vertical line' : 'shaded'))]
+    .map(([how, own]) => `; ${how}: ${listed([...new Set(own.map(({start}) => start))])}`)
+    .join('');
   return framed({
     title: `${noun} under "${condition}"`,
     subtitle: `one chart for each design, on the same axes${about}${shaded}`,
