@@ -138,9 +138,12 @@ function linePanel(plot, points, size) {
   };
 }
 
-/** @type {(plot: Chart, size?: Room) => object} */
-export function lessonSpec(plot, size = {width: 640}) {
-  const panels = plot.panels.map((points) => {
+/** In a phone's width, the panels are stacked. @type {(whole: Chart, room?: Room) => object} */
+export function lessonSpec(whole, room = {width: 640}) {
+  const isStacked = room.width < 460;
+  const size = isStacked ? {width: room.width} : room;
+  const panels = whole.panels.map((points) => {
+    const plot = isStacked ? {...whole, panels: [points]} : whole;
     const names = distinct(points, 'series');
     const heading = [names.length === 1 && names[0], plot.log && '(log scale)'];
     const text = wrapped(
@@ -158,8 +161,8 @@ export function lessonSpec(plot, size = {width: 640}) {
   return {
     $schema: schema,
     config,
-    ...(plot.title && {title: {text: wrapped(plot.title, (size.width * 76) / 640)}}),
-    hconcat: panels,
+    ...(whole.title && {title: {text: wrapped(whole.title, (size.width * 76) / 640)}}),
+    [isStacked ? 'vconcat' : 'hconcat']: panels,
     resolve: {scale: {color: 'independent', shape: 'independent'}},
   };
 }
