@@ -20,6 +20,35 @@ constexpr std::size_t max_sharded_services = 4;
 constexpr std::int64_t condition_samples = 600;
 constexpr std::uint64_t samples_per_shard_frame = 5;
 
+/// Whether a request, or the one that it forwards, has been sent before for the same cause and key.
+bool is_retry(const Departure& request, std::uint64_t number,
+              const std::vector<TracedMessage>& ring, const SpillVector<Operation>& operations) {
+  const auto numbered = [&](std::uint64_t each) -> auto& { return ring[each % recent_messages]; };
+  const std::uint64_t cause = request.cause.number();
+  Time since = never;
+  bool is_repeated = false;
+  if (request.cause.is_operation() && cause < operations.size()) {
+    since = operations[cause].invoked;
+  } else if (const TracedMessage& origin = numbered(cause); cause > 0 && origin.number == cause) {
+    since = origin.received;
+    is_repeated = origin.what == Request::name && is_retry(origin, cause, ring, operations);
+  }
+  const auto earlier = std::views::iota(std::uint64_t{1}, number);
+  const auto is_older = [&](auto i) { return numbered(i).number != i || numbered(i).at < since; };
+  for (auto i = std::ranges::partition_point(earlier, is_older); i != earlier.end(); ++i) {
+    const TracedMessage& other = numbered(*i);
+    is_repeated |= other.cause.number() == cause && other.from == request.from &&
+                   other.key == request.key && other.what == Request::name;
+    if (is_repeated) break;
+  }
+  if (!is_repeated) return false;
+  // An application's second call for a key is an operation of its own, begun in that instant.
+  for (std::size_t id = operations.size(); id-- > 0 && operations[id].invoked >= request.at;) {
+    if (operations[id].invoked == request.at && operations[id].key == request.key) return false;
+  }
+  return true;
+}
+
 /// A node that restarts forgets and restores a version in one instant, which is no change.
 void append_version(std::vector<HeldVersion>& versions, const HeldVersion& next) {
   if (!versions.empty() && versions.back().at == next.at && versions.back().value == nil) {
@@ -265,7 +294,8 @@ void ReplayTracer::failed(std::uint64_t number, Error /*error*/) {
   const TracedMessage* const message = recent(number);
   if (message == nullptr) return;
   for (auto& [service, shards] : shards_) {
-    if (is_request_into(service, *message) && !is_router_background(*message))
+    if (is_request_into(service, *message) && !is_router_background(*message) &&
+        !is_retry(*message, number, recent_, run_.history().operations))
       shards.count_error(message->to);
   }
 }
@@ -288,7 +318,7 @@ std::uint64_t ReplayTracer::sent(const Departure& message) {
     if (is_request_into(service, message)) {
       if (is_router_background(message)) {
         shards.count_background_request(message.to);
-      } else {
+      } else if (!is_retry(message, count_ + 1, recent_, run_.history().operations)) {
         shards.count_request(message.to, message.key);
       }
     }

@@ -9,8 +9,8 @@ import {colours, fitted, keyName, Scene, widthOf} from './scene.mjs';
  * @typedef {import('./scene.mjs').Json} Json
  * @typedef {import('./scene.mjs').Point} Point
  * @typedef {{index: number, name: string, keys: number, rate: number, share: number, load: number,
- *   state: string, migration: number, errors: number}} Shard `keys` and `share` are fractions;
- *   `load` is a multiple of the mean. `migration` and `errors` are rates that the others leave out.
+ *   state: string, migration: number}} Shard `keys` and `share` are fractions;
+ *   `load` is a multiple of the mean. `migration` is a rate that the others leave out.
  * @typedef {{key: number, share: number, owners?: number[], position?: number}} HotKey
  * @typedef {{shards: Shard[], map: Json, moved: number, lost: number, isMoving: boolean,
  *   resharding?: Json, recent: Json[], hotKey?: HotKey, availability: number}} Moment
@@ -115,28 +115,20 @@ export function shardsAt(store, time, run) {
   const span = to - recent[0].from;
   const sumOf = (/** @type {string} */ key) =>
     names.map((_, i) => sum(recent.map((frame) => frame[key]?.[i] ?? 0)));
-  // Callers retry what a shard rejects during or after a fault. Before one, that is overload.
-  const hasHadFault = run?.result.faults.some(
-    (/** @type {Json} */ {kind, from}) => kind !== 'change' && from < to,
-  );
-  const [attempts, migration] = [sumOf('requests'), sumOf('background')];
-  const errors = hasHadFault ? sumOf('errors') : names.map(() => 0);
-  const requests = attempts.map((each, i) => Math.max(0, each - errors[i]));
+  const [requests, migration] = [sumOf('requests'), sumOf('background')];
   const [keys, total] = [sum(map.keys), sum(requests) || 1];
   // Shards that are still filling up would lower the mean, and make the others look hot.
   const isSettling = resharding && (resharding.to ?? Infinity) > recent[0].from;
   const serving = map.keys.filter(Boolean).length;
   const sharing = isSettling ? Math.min(serving, resharding.before) : serving;
-  const hotAbove = (/** @type {number} */ average) =>
-    Math.max(hotFactor * average, average + noiseDeviations * Math.sqrt(average));
   const mean = total / sharing;
-  const [hot, manyAttempts] = [mean, sum(attempts) / sharing].map(hotAbove);
+  const hot = Math.max(hotFactor * mean, mean + noiseDeviations * Math.sqrt(mean));
   /** @param {number} i */
   const stateOf = (i) => {
     if (outStates.includes(states[i])) return states[i];
     if (errorShare(recent, i) >= 0.95) return 'refusing';
     if (cutOff.has(i)) return 'cut off';
-    const isHot = requests[i] > hot && attempts[i] > manyAttempts;
+    const isHot = requests[i] > hot;
     if (!isHot && availability < minAvailability && errorShare(recent, i) >= 0.1) return 'failing';
     return states[i] ?? (isHot ? 'hot' : '');
   };
@@ -156,7 +148,6 @@ export function shardsAt(store, time, run) {
       state: isJoining && !isLost ? 'joining' : state,
       rate: own / span,
       migration: background / span,
-      errors: errors[index] / span,
       keys: map.keys[index] / keys,
       share: own / total,
       load: own / mean,
@@ -456,14 +447,10 @@ function drawLoads(scene, shards, left, hasSwatches) {
   const step = Math.min(32, (scene.height - 24) / shown.length);
   const start = left + 22 + Math.min(120, Math.max(...shown.map(({name}) => widthOf(name))));
   const mean = sum(shards.map(({rate}) => rate)) / sum(shards.map(({load}) => load)) || 1;
-  const lengths = shown.map(({rate, migration, errors}) => rate + migration + errors);
-  const labels = shown.map(({rate, migration, errors, state}) => {
+  const lengths = shown.map(({rate, migration}) => rate + migration);
+  const labels = shown.map(({rate, migration, state}) => {
     if (state === 'lost') return 'declared lost';
-    const rates = [
-      count(Math.round(rate)),
-      migration >= 0.5 && count(Math.round(migration)),
-      errors >= 0.5 && counted(Math.round(errors), 'error'),
-    ];
+    const rates = [count(Math.round(rate)), migration >= 0.5 && count(Math.round(migration))];
     return [rates.filter(Boolean).join(' + '), state].filter(Boolean).join(', ');
   });
   const room = scene.width - start - Math.max(100, ...labels.map(widthOf));
@@ -472,7 +459,8 @@ function drawLoads(scene, shards, left, hasSwatches) {
   const part = shown.length < shards.length ? ` (${shown.length} of ${shards.length})` : '';
   scene.text([left, 8], `Requests${extra ? '/s' : ' per second'}${extra}${part}`, {bold: true});
   shown.forEach((shard, row) => {
-    const [y, end] = [24 + (row + 0.5) * step, start + scale * shard.rate];
+    // A shard without requests still shows the colour that the legend names.
+    const [y, end] = [24 + (row + 0.5) * step, start + Math.max(3 * trouble(shard), scale * shard.rate)];
     if (hasSwatches) scene.dot([left + 5, y], 4, ownerColour(shard.index));
     scene.text(
       [left + 15, y],
@@ -481,9 +469,7 @@ function drawLoads(scene, shards, left, hasSwatches) {
     scene.box([start, y - 0.36 * step], [end, y + 0.36 * step], colourOf(shard));
     const tip = end + scale * shard.migration;
     scene.box([end, y - 0.18 * step], [tip, y + 0.18 * step], colours.faint);
-    const last = tip + scale * shard.errors;
-    scene.box([tip, y - 0.18 * step], [last, y + 0.18 * step], colours.ink);
-    scene.text([last + 5, y], labels[row], {bold: shard.state !== ''});
+    scene.text([tip + 5, y], labels[row], {bold: shard.state !== ''});
   });
 }
 

@@ -46,7 +46,9 @@ export function Picture({draw}) {
   const wanted = Math.max(1, Math.min(size.width / ample.width, size.height / ample.height));
   const scene = draw({width: size.width / wanted, height: size.height / wanted});
   const zoom = Math.max(1, Math.min(wanted, size.height / scene.height));
+  // The dark theme inverts the picture's brightness.
+  const inDark = scene.subtitle.replace('black is', 'white is').replace('deeper blue', 'brighter blue');
   return html`<h2>${scene.title}</h2>
-    <p class="dim">${scene.subtitle}</p>
+    <p class="dim">${matchMedia('(prefers-color-scheme: dark)').matches ? inDark : scene.subtitle}</p>
     <div class="mechanism-picture" ref=${element}>${svgOf(scene, zoom)}</div>`;
 }
