@@ -148,6 +148,9 @@ Json service_of(const Link& link, const std::vector<std::string>& regions) {
   if (link.part.role == "store" && std::ranges::count(store_names(registry()), kind) > 0) {
     const std::string name = kind + (link.configuration.empty() ? "" : ":") + link.configuration;
     Json store = named_store(name, {regions, {}}, registry())["services"]["db"];
+    // Every region has its own replicas of a ring, so the catalogue's nodes are those of one.
+    if (service.contains("nodes") && !regions.empty())
+      service["nodes"] = service["nodes"].get<std::size_t>() * regions.size();
     store.update(service);
     return store;
   }

@@ -24,12 +24,17 @@ function spreadClients() {
 
 /**
  * Without "nodes", a store has a node in every zone. As on the command line, only a ring grows so.
+ * A ring with replicas in each region keeps its nodes per region, or every node would get every key.
  * @param {number} regions @returns {Edits}
  */
 function keptSizes(regions) {
   const {architecture, result} = lastResult.value ?? {};
   return Object.entries(design.value.services).flatMap(([name, own]) => {
     const {model, groups, nodes} = architecture?.services[name] ?? {};
+    if (model === 'quorum' && own.nodes && !own.on && typeof result?.as_run.services[name].replicas === 'object') {
+      const before = new Set(nodes.map((/** @type {any} */ {region}) => region)).size;
+      return [[['services', name, 'nodes'], Math.ceil(own.nodes / before) * regions]];
+    }
     const isKept = result?.consistency?.[name] && model !== 'quorum' && groups === 1 && !own.nodes;
     return isKept ? [[['services', name, 'nodes'], Math.max(nodes.length, regions)]] : [];
   });
