@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 
 /** Runs in the page. @param {Element[]} parts @returns {string[]} the cut or tiny ones */
-function defectsOf(parts) {
+export function defectsOf(parts) {
   return parts.flatMap((part) => {
     const name = part.textContent.slice(0, 30);
     const own = part.getBoundingClientRect();

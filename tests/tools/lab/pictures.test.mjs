@@ -4,6 +4,7 @@ import {copyFileSync, readFileSync} from 'node:fs';
 import {after, before, test} from 'node:test';
 
 import {captioned} from '../../../tools/lab/page/screen/caption.mjs';
+import {defectsOf} from './clipping.mjs';
 import {closeBrowser, openPage, startLab, withState} from './lab.mjs';
 
 let lab;
@@ -83,6 +84,63 @@ test('with a pin, the charts fit the window, and a saved one says what differs',
   assert.match(texts.find((text) => text.startsWith('crash')), / \+ slow$/);
 });
 
+test('a pin shows both sides of a four-part design whole, with its numbers', async () => {
+  await open('lb+app+redis+postgres --load 20/s --duration 10s');
+  await button('Pin').click();
+  await page.locator('.canvas').nth(1).getByText('hit ratio').waitFor();
+  await done();
+  await shoot('four-parts');
+  const parts = page.locator(':is(.stage svg, .stage text, .time-chart):visible');
+  assert.deepEqual(await parts.evaluateAll(defectsOf), []);
+});
+
+test('a zone that is cut off from its two neighbours is enclosed', async () => {
+  await open('etcd --load 20/s --duration 10s');
+  for (const zone of ['a', 'b']) {
+    const fault = {at: '3s', for: '5s', partition: [[`us-east-1/${zone}`], ['rest']]};
+    await state(`({edit}) => edit(['faults'], [${JSON.stringify(fault)}])`);
+    await done();
+    await pauseAt(5);
+    await shoot(`partition-${zone}`);
+    const row = await page.locator(`.canvas [data-name="us-east-1/${zone}"]`).boundingBox();
+    const lines = await page.locator('.canvas path.cut').evaluateAll((all) =>
+      all.map((each) => each.getBoundingClientRect().toJSON()).filter(({width}) => width > 0));
+    const middle = row.y + row.height / 2;
+    assert.ok(lines.length > 0 && lines.every(({y}) => Math.abs(y - middle) < row.height));
+    assert.equal(lines.some(({top, bottom}) => top < middle && middle < bottom), zone === 'b');
+  }
+});
+
+test("a partition of zones draws no line between the clients' regions", async () => {
+  await open('cassandra --regions 2 --load 20/s --duration 10s');
+  const faults = [['us-east-1/a', 'rest'], ['us-east-1/a', 'us-west-2/a'], ['us-east-1', 'rest']].map(
+    (sides, i) => ({at: `${3 + 2 * i}s`, for: '1.5s', partition: sides.map((side) => [side])}),
+  );
+  await state(`({edit}) => edit(['faults'], ${JSON.stringify(faults)})`);
+  await done();
+  const counts = [];
+  for (const time of [4, 6, 8]) {
+    await pauseAt(time);
+    counts.push(await page.locator('.canvas [data-kind=workload] path.cut:not([display=none])').count());
+  }
+  assert.deepEqual(counts, [0, 0, 1]);
+});
+
+test('a ring in three regions stays sharded', async () => {
+  const ring = 'cassandra-ring --load 50/s --duration 5s';
+  const spread = /spread over 18 nodes.*factor 9|hot.*factor 9/;
+  await openShards(ring, 4);
+  await page.getByLabel('regions', {exact: true}).fill('3');
+  await page.keyboard.press('Enter');
+  await picture(spread).waitFor({timeout: 20e3});
+  await page.getByLabel('regions', {exact: true}).fill('1');
+  await page.keyboard.press('Enter');
+  await picture(/factor 3/).waitFor();
+  assert.equal(await state('({scenario}) => scenario.value.services.db.nodes'), 6);
+  await openShards(`${ring} --regions 3`, 4);
+  await picture(spread).waitFor();
+});
+
 test('the lines of a saved chart are named by their settings, parts and faults', () => {
   const runOf = (services, faults = []) => ({
     text: JSON.stringify({services, faults}),
@@ -118,6 +176,31 @@ test('shards in a partition are cut off, with the availability of the chart', as
   const charted = await chart.locator('b').first().textContent();
   const title = await picture(/^3 shards are cut off/).getAttribute('aria-label');
   assert.ok(title.endsWith(`availability is ${charted}`), `${title}, but ${charted}`);
+});
+
+test('the shards count requests and not retries', async () => {
+  for (const line of [
+    `mongodb-sharded ${partitioned} --duration 30s`,
+    'raft --shards 3 --load 100/s --duration 20s --pause db.0@5s+12s /workloads/clients/retry/attempts=4',
+  ]) {
+    await openShards(line, 15);
+    await shoot('retries');
+    const labels = await picture(/./).locator('g:last-child text').allTextContents();
+    const rates = labels.filter((_, i) => labels[i - 1]?.startsWith('db.')).join(' ').match(/\d+/g);
+    const total = rates.reduce((sum, rate) => sum + Number(rate), 0);
+    // The tolerance is three standard deviations of the arrivals in 1.3 s.
+    assert.ok(Math.abs(total - 100) < 27, `${line}: ${rates}`);
+  }
+});
+
+test("the shards' legend names the colour that is drawn, also in the dark theme", async () => {
+  await openShards('raft --shards 3 --load 50/s --duration 10s --crash db.0@3s+6s', 7);
+  const legend = page.locator('.mechanism > p.dim');
+  assert.match(await legend.textContent(), /black is unavailable/);
+  await page.emulateMedia({colorScheme: 'dark'});
+  await pauseAt(8);
+  await shoot('dark');
+  assert.match(await legend.textContent(), /brighter blue is more; white is unavailable/);
 });
 
 test('a shard is added at the playhead, waits for a partition, and gets time', async () => {

@@ -386,6 +386,13 @@ function tagOf({isScene}, box, view) {
   return outage === null ? '' : `outage ${outage.toFixed(outage < 100 ? 1 : 0)} s`;
 }
 
+/** A lower box, with all nodes in one row. @type {(box: Box) => Box} */
+export function compacted(box) {
+  if (box.kind !== 'service') return box;
+  const clusters = box.rows.flatMap((row) => row.clusters);
+  return {...box, subtitle: '', rows: [{label: '', place: '', hosts: box.hosts, clusters}]};
+}
+
 /** @type {(markup: Markup, box: Box) => Drawn} */
 export function drawBox(markup, box) {
   const isService = box.kind === 'service';
@@ -404,10 +411,17 @@ export function drawBox(markup, box) {
   lines.forEach(({draw, height, hosts}, i) => {
     const above = lines[i - 1]?.hosts;
     if (above && hosts) {
-      const fault = (/** @type {View} */ view) =>
-        between(view.splits.filter((split) => !isBridged(split, box.rows)), above, hosts);
-      const d = `M-6 ${y - lineGap / 2}h${width + 12}`;
-      content += markup.element('path', {display: when(fault), class: fault, d});
+      /** @type {(view: View, these?: string[], those?: string[]) => string} */
+      const fault = ({splits}, these = above, those = hosts) =>
+        between(splits.filter((split) => !isBridged(split, box.rows)), these, those);
+      // Two open lines around a row would also seem to separate the rows above it from those below.
+      const [first, last] = [box.rows[0].hosts, box.rows.at(-1)?.hosts];
+      const around = (/** @type {View} */ view) =>
+        fault(view, last) && !fault(view, first, last) ? fault(view, first) : '';
+      const [start, side] = [`M-6 ${y - lineGap / 2}`, `v${height + lineGap}`];
+      content +=
+        markup.element('path', {display: when(fault), class: fault, d: `${start}h${width + 12}`}) +
+        markup.element('path', {display: when(around), class: around, d: `${start}${side}${start}m${width + 12} 0${side}`});
     }
     content += draw(y, inner);
     y += height + lineGap;

@@ -1,5 +1,5 @@
 // Draws the whole diagram: boxes, calls, legend and caption.
-import {drawBox} from './box.mjs';
+import {compacted, drawBox} from './box.mjs';
 import {drawCall} from './call.mjs';
 import {fit, layouts, maxSceneZoom, sceneLayouts} from './layout.mjs';
 import {Markup, shortened, textWidth} from './markup.mjs';
@@ -101,12 +101,12 @@ function wrap(things, widthOf, room) {
  * `svg` element. Without `caption` the page says in its own text what the picture shows.
  * @param {Markup} markup
  * @param {import('./graph.mjs').Graph} graph
- * @param {{name: string, caption: boolean}} options
+ * @param {{name: string, caption: boolean, isCompact?: boolean}} options
  * @returns {(frame: Size) => Drawn & {zoom: number}} At `zoom` a scene fills the frame.
  */
-export function diagram(markup, graph, {name, caption}) {
+export function diagram(markup, graph, {name, caption, isCompact}) {
   const [overview] = markup.views;
-  const boxes = new Map(graph.boxes.map((box) => [box, drawBox(markup, box)]));
+  const boxes = new Map(graph.boxes.map((box) => [box, drawBox(markup, isCompact ? compacted(box) : box)]));
   const drawn = (/** @type {import('./graph.mjs').Box} */ box) =>
     /** @type {Drawn} */ (boxes.get(box));
   const layoutFor = (markup.isScene ? sceneLayouts : layouts)(graph, drawn);

@@ -8,9 +8,10 @@ import {groupBy} from '../lists.mjs';
  *   one_way?: boolean}} Span
  *   An entry of result.json's `faults`.
  * @typedef {{label: string, at: number, nodes: string[], host?: boolean}} Strike
- * @typedef {{kind: string, sideOf: Map<string, number>, largest: number,
+ * @typedef {{kind: string, sideOf: Map<string, number>, largest: number, divided?: string[],
  *   common: WeakMap<string[], number | undefined>, bridged: WeakMap<object, boolean>}} Split
  *   The sides of a partition or the ends of a degraded link, by host. The weak maps are caches.
+ *   `divided` has the clients of regions that the partition runs through.
  * @typedef {{label: string, kind: string, what: string, from: number, to: number, nodes: string[],
  *   struck: string[], split: Split | null, oneWay: boolean}} Fault
  * @typedef {'down' | 'paused' | 'impaired' | 'absent' | 'joining' | 'removed'} Condition
@@ -40,6 +41,19 @@ function withRoles(sides, groups, struckHosts) {
 }
 
 /**
+ * The host clients@REGION stands for a region's clients in the diagram, but has only those of its
+ * first zone. The others are on another side, or on none if the partition takes only that zone.
+ * @type {(sides: string[][], nodes: import('./graph.mjs').Node[]) => string[]}
+ */
+const dividedClients = (sides, nodes) =>
+  sides.flatMap((side) => side.filter((host) => /^clients@[^/]+$/.test(host)).filter((host) => {
+    const others = sides.flat().filter((each) => each.startsWith(`${host}/`));
+    if (others.length > 0) return others.some((each) => !side.includes(each));
+    const local = nodes.filter(({region}) => host === `clients@${region}`).map((node) => node.host);
+    return local.some((each) => side.includes(each)) && local.some((each) => !sides.flat().includes(each));
+  }));
+
+/**
  * @param {{faults: Span[], strikes?: Strike[]}} result
  * @param {import('./graph.mjs').Node[]} nodes  The nodes of all services.
  * @returns {Fault[]}
@@ -63,6 +77,7 @@ export function faultsOf(result, nodes) {
       kind,
       sideOf: new Map(sides.flatMap((side, i) => side.map((host) => [host, i]))),
       largest: sizes.lastIndexOf(Math.max(...sizes)),
+      divided: dividedClients(sides, nodes),
       common: new WeakMap(),
       bridged: new WeakMap(),
     };
@@ -114,10 +129,10 @@ export function conditionsOf(faults) {
  * The side that all of the hosts are on; undefined if they are on several or on none.
  * @type {(split: Split, hosts: string[]) => number | undefined}
  */
-function commonSide({sideOf, common}, hosts) {
+function commonSide({sideOf, common, divided}, hosts) {
   if (!common.has(hosts)) {
     const side = sideOf.get(hosts[0]);
-    common.set(hosts, hosts.every((host) => sideOf.get(host) === side) ? side : undefined);
+    common.set(hosts, hosts.every((host) => sideOf.get(host) === side && !divided?.includes(host)) ? side : undefined);
   }
   return common.get(hosts);
 }

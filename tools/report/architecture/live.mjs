@@ -12,8 +12,8 @@ import {calleesIn, planOf, Views} from './views.mjs';
 /**
  * @typedef {import('./views.mjs').Run} Run
  * @typedef {{kind: string, name?: string, from?: string, to?: string}} Selection
- * @typedef {{hidden: string[], labels: Record<string, string>}} Excerpt  The workloads and services
- *   that a diagram leaves out, and what it calls workloads.
+ * @typedef {{hidden: string[], labels: Record<string, string>, mayCompact?: boolean}} Excerpt  The
+ *   workloads and services that a diagram leaves out, and what it calls workloads.
  */
 
 const sheet = new CSSStyleSheet();
@@ -151,9 +151,13 @@ class LiveDiagram {
     const architecture = this.#run?.architecture;
     if (!architecture || this.#visible().boxes.length === 0) return this.#room.replaceChildren();
     this.#size = JSON.stringify(this.#frame());
-    const markup = new LiveMarkup(planOf(architecture));
-    const draw = diagram(markup, this.#visible(), {name: architecture.name, caption: false});
-    const {width, height, zoom, svg} = draw(this.#frame());
+    const draw = (isCompact = false) => {
+      const markup = new LiveMarkup(planOf(architecture));
+      return {markup, ...diagram(markup, this.#visible(), {name: '', caption: false, isCompact})(this.#frame())};
+    };
+    const usual = draw();
+    const compact = usual.zoom < 1 && this.#excerpt.mayCompact ? draw(true) : usual;
+    const {markup, width, height, zoom, svg} = compact.zoom >= 1 ? compact : usual;
     const focused = this.#room.querySelector(':focus')?.getAttribute('aria-label');
     this.#room.innerHTML =
       `<svg class="scene" role="group" aria-label="Architecture" ` +

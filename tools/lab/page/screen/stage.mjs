@@ -148,7 +148,7 @@ export function Stage() {
         ${variants.length > 1 && html`<h2><i class="variant v${i}">${label}</i> ${detail}</h2>`}
         <${Cause} lane=${lane} />
         <div class="panes">${lane.run.value?.architecture &&
-        html`<${Diagram} lane=${lane} pane=${panes.value[i]} />`}</div>
+        html`<${Diagram} lane=${lane} pane=${{...panes.value[i], mayCompact: variants.length > 1}} />`}</div>
       </section>`;
     })}
     <${DrawnLine} />
