@@ -40,13 +40,13 @@ test('a row has a panel for each design, with its steps and its fault', async ()
   assert.equal(conditionChart('lost', ['a'], []), null);
 });
 
-test('a line keeps its colour in every row, and a row names only what it draws', () => {
+test('a line keeps its colour in every row, and a row names only what it draws', async () => {
   const cellOf = (places, faults) => ({
     design: 'a',
     timeline: {from: 2, to: 10, faults, lines: places.map((each) => ({label: `a ${each}`, served: [0]}))},
   });
   const cells = [
-    cellOf(['in Paris', 'elsewhere'], [{from: 4, to: 4 + 1e-9, start: 'change'}]),
+    cellOf(['in Paris', 'elsewhere'], [{__proto__: null, from: 4, to: 4 + 1e-9, start: 'change'}]),
     cellOf(['in Rome', 'in Paris'], [{from: 4, to: 6, start: 'crash'}]),
   ];
   const specs = cells.map((each) => conditionChart('x', ['a'], [each], cells));
@@ -57,6 +57,7 @@ test('a line keeps its colour in every row, and a row names only what it draws',
   assert.match(String(specs[0].title.subtitle), /axes; vertical line: change$/);
   assert.equal(specs[0].concat[0].layer[1].mark, 'rule');
   assert.match(String(specs[1].title.subtitle), /axes; shaded: crash$/);
+  assert.deepEqual((await drawn(conditionChart('x', ['a', 'a'], [cells[0]]))).warnings, []);
 });
 
 test('a row shows failures, or else stale reads, or else latency', () => {

@@ -93,13 +93,14 @@ export function conditionChart(condition, designs, cells, all = cells) {
     // The subtitle names the faults, since a small chart has no room for their labels.
     const own = cell?.timeline.faults ?? [];
     const shades = faultLayers(own, end).slice(0, 1);
-    const rules = {data: {values: own.filter(isInstant)}, mark: 'rule', encoding: {x: {field: 'from', type: 'quantitative'}}};
+    const instants = own.filter(isInstant).map(({from}) => ({from}));
+    const rules = {data: {values: instants}, mark: 'rule', encoding: {x: {field: 'from', type: 'quantitative'}}};
     const text = wrapped(cell ? design : `${design} (not run)`, width / 7);
     return {
       title: {text, fontSize: 12, frame: 'group', offset: 2, limit: width},
       width,
       height,
-      layer: [...shades, ...(own.some(isInstant) ? [rules] : []), {data: {values}, mark, encoding}],
+      layer: [...shades, ...(instants.length > 0 ? [rules] : []), {data: {values}, mark, encoding}],
     };
   });
   const faults = cells.flatMap(({timeline}) => timeline.faults ?? []);
