@@ -2,7 +2,7 @@
 import {legacyChange} from './legacy.mjs';
 
 /** @param {string} pointer */
-const setsLoad = (pointer) => /^\/workloads\/[^/]+\/(arrivals|sessions)(\/|$)/.test(pointer);
+export const setsLoad = (pointer) => /^\/workloads\/[^/]+\/(arrivals|sessions)(\/|$)/.test(pointer);
 
 /**
  * Changes of the same settings have the same `subject`.

@@ -1,38 +1,11 @@
 // The name and the unit of a swept parameter, as a chart shows them.
+import wording from './edits.json' with {type: 'json'};
 
 /**
  * @typedef {{pointer: string, name: string, unit?: string | null,
  *   numbers?: number[] | null, owner?: {name: string, consumes: boolean}}} Parameter
  *   It has an `owner` if the scenario has several services.
  */
-
-/**
- * Settings whose keys say little: the option or the end of the pointer, a name, and a unit.
- * @type {[RegExp, string, string?][]}
- */
-const known = [
-  [/^load$|\/arrivals(\/poisson|\/constant|\/bursts\/rate)?$/, 'load', 'requests/s'],
-  [/\/closed\/think$/, 'think time'],
-  [/\/mix\/get$/, 'reads', 'weight in the mix'],
-  [/\/mix\/put$/, 'writes', 'weight in the mix'],
-  [/\/keys\/count$/, 'keys'],
-  [/^skew$|\/keys\/(zipfian|latest)$/, 'key skew', 'Zipf exponent'],
-  [/\/read_quorum$/, 'read quorum', 'replicas'],
-  [/\/write_quorum$/, 'write quorum', 'replicas'],
-  [/\/copies$/, 'shards'],
-  [/\/else$/, 'priority without a partition'],
-  [/\/on_partition$/, 'priority in a partition'],
-  [/^\/faults\/\d+\/at$/, 'fault start'],
-  [/^\/faults\/\d+\/for$/, 'fault duration'],
-  [/^\/faults\/\d+\/every$/, 'time between faults'],
-  [/^\/changes\/\d+\/at$/, 'time of the change'],
-  [/^crash$/, 'crashed nodes'],
-  [/^slow$/, 'slow nodes'],
-  [/(^|\/)loss$/, 'packet loss', 'fraction'],
-  [/(^|\/)(ship_delay|lag)$/, 'replication delay'],
-  [/(^|\/)work$/, 'CPU time per request'],
-  [/^writes$/, 'share of writes'],
-];
 
 /** @param {string} path */
 const wordsOf = (path) => path.replace(/[/._]+/g, ' ').replaceAll('~1', '/').replaceAll('~0', '~').trim();
@@ -44,7 +17,7 @@ function describe({pointer: key, name}) {
     /^\/(?:(?:services|workloads)\/([^/]+)\/|(?:faults|changes|topology)\/)?(.+)/.exec(pointer) ??
     [];
   const bare = path.replace(/(^|\/)(\d+|endpoints)(?=\/|$)/g, '');
-  const [, words = wordsOf(bare || pointer), unit = ''] = known.find(([end]) => end.test(pointer)) ?? [];
+  const [, words = wordsOf(bare || pointer), unit = ''] = wording.names.find(([end]) => pointer.match(end)) ?? [];
   return {owner, words, unit};
 }
 

@@ -98,7 +98,7 @@ test('a spike, a cold cache, a hot key and a lost zone strike at the playhead', 
   assert.deepEqual(changes.map(({at, set}) => [at, ...Object.values(set)]), [
     ['4s', '60/s'],
     ['10s', '20/s'],
-    ['18s', {count: 10000, first: 0, hotspot: {keys: 0.0001, operations: 0.5}}],
+    ['18s', {count: 10000, zipfian: 0.99, first: 0, hot_key: '50%'}],
   ]);
   assert.deepEqual(faults[0], {at: '14s', flush: 'redis'});
   const series = await state(({lastResult}) => lastResult.value.series);

@@ -230,7 +230,7 @@ test("compare opens two designs side by side, with the terminal's numbers", asyn
     [faults[0].at, ...faults[0].crash, workloads.clients.arrivals.poisson]);
   assert.deepEqual(shared, [['20s', 'db/leader', '30/s'], ['20s', 'db/0', '30/s']]);
   await page.reload();
-  await page.getByRole('region', {name: 'postgres, but nodes=2'}).waitFor();
+  await page.getByRole('region', {name: 'postgres, but 2 nodes'}).waitFor();
   await done('compare-edited');
   const [board, last] = await Promise.all(
     ['.scoreboard', '.pair + .pair'].map((each) => page.locator(each).first().boundingBox()),

@@ -3,7 +3,6 @@ import assert from 'node:assert/strict';
 import {copyFileSync, readFileSync} from 'node:fs';
 import {after, before, test} from 'node:test';
 
-import {captioned} from '../../../tools/lab/page/screen/caption.mjs';
 import {closeBrowser, openPage, startLab, withState} from './lab.mjs';
 
 let lab;
@@ -81,32 +80,6 @@ test('with a pin, the charts fit the window, and a saved one says what differs',
   assert.match(texts.join(' '), /postgres; 3 nodes;.* 200 requests\/s/);
   assert.deepEqual(texts.filter((text) => /ack|Now|Pinned/.test(text)), ['1 ack', '0 acks']);
   assert.match(texts.find((text) => text.startsWith('crash')), / \+ slow$/);
-});
-
-test('the lines of a saved chart are named by their settings, parts and faults', () => {
-  const runOf = (services, faults = []) => ({
-    text: JSON.stringify({services, faults}),
-    architecture: {name: 'shop', services},
-    result: {services, as_run: {services: {db: {cores: 4}}}},
-    page: {setup: {phrases: ['3 zones', ...faults], faults}},
-  });
-  const of = (now, before) =>
-    captioned([{label: 'Now', run: now}, {label: 'Last run', run: before}]);
-  const labels = (...runs) => of(...runs).lines.map(({label}) => label);
-  const [app, db] = [{model: 'microservice'}, {preset: 'postgres'}];
-  const plain = runOf({app, db});
-  assert.deepEqual(labels(runOf({app, db: {...db, cores: 8}}), plain), [
-    'db: 8 cores',
-    'db: 4 cores',
-  ]);
-  assert.deepEqual(labels(runOf({app, db, cache: {preset: 'redis'}}), plain), [
-    'with cache',
-    'without cache',
-  ]);
-  const crashed = runOf({app, db}, ['crash of db']);
-  assert.deepEqual(labels(crashed, plain), ['crash of db', 'without crash of db']);
-  assert.deepEqual(of(crashed, plain).setup, ['shop', 'microservice, postgres', '3 zones']);
-  assert.deepEqual(labels(plain, plain), ['Now', 'Last run']);
 });
 
 const partitioned = '--regions 3 --partition minority --load 100/s';

@@ -1,6 +1,7 @@
 // The scenarios that run side by side, under the same load and faults.
-import {assignmentsBetween, labelWith} from '../../course/edit.mjs';
+import {assignmentsBetween} from '../../course/edit.mjs';
 import {isObject, parse, same} from './editor/text.mjs';
+import {labelOf} from './labels.mjs';
 
 /**
  * @typedef {object} StoreComparison  A store as CP and as AP.
@@ -122,7 +123,7 @@ export function variantsOf(text, comparison, assignments = []) {
       (base && (each.startsWith('/topology') || clientSettings.test(each.split(/[/=]/)[3])));
     const set = comparison.labels ? edits.filter(isOwn) : [];
     return [
-      {label: set.length > 0 ? labelWith(own, set) : own, detail: '', text},
+      {label: set.length > 0 ? `${own}, but ${labelOf(set, base || pinned)}` : own, detail: '', text},
       {label: other, detail: 'same load, and the faults that fit it', text: textOf(earlier)},
     ];
   }

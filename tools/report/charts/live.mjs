@@ -9,7 +9,7 @@ import {dashes, titled} from '../theme.mjs';
 import {percent, span} from '../words.mjs';
 import {faultLayers, overTime} from './common.mjs';
 import {scaleOf} from './intervals.mjs';
-import {curvesOf, definitionOf, titleOf} from './live_data.mjs';
+import {curvesOf, definitionOf, titleOf, unitOf} from './live_data.mjs';
 import {faultPhrase} from './plot/phrases.mjs';
 
 export {curvesOf, intervalAt, metricNamed, metricsFor, metricsIn, readoutAt, titleOf} from './live_data.mjs';
@@ -176,6 +176,7 @@ function fill(view, metric, shown, small) {
  */
 function largeTemplate(metric, shown, setup) {
   const chart = template(metric);
+  chart.layer.at(-1).encoding.y.title = unitOf(shown.lines[0]?.run, metric) || null;
   const {curves, faults} = curvesOf(metric, shown);
   const notes = isLatency(metric) ? ['of successful operations', 'log scale'] : [];
   const title = `${titleOf(metric)} ${faultPhrase(faults.filter(({kind}) => kind)) || 'over time'}`;
@@ -245,9 +246,10 @@ export function mountTimeChart(element, metric) {
      * @returns {Promise<Blob>}
      */
     async image(format, {lines = shown.lines, setup = []} = {}) {
-      const large = viewOf(largeTemplate(metric, {...shown, lines}, setup));
+      const saved = {...shown, lines, isSaved: true};
+      const large = viewOf(largeTemplate(metric, saved, setup));
       try {
-        fill(large, metric, {...shown, lines}, false);
+        fill(large, metric, saved, false);
         if (format === 'svg') return new Blob([await large.toSVG()], {type: 'image/svg+xml'});
         const canvas = await large.toCanvas(2);
         return await new Promise((resolve, reject) =>

@@ -90,6 +90,15 @@ export function definitionOf(metric) {
 
 export const titleOf = (/** @type {Metric} */ metric) => definitionOf(metric).title;
 
+/** Times and shares have their unit in each tick. @type {(run: Run | null, metric: Metric) => string} */
+export function unitOf(run, metric) {
+  const {columns: [column], text} = definitionOf(metric);
+  if (text === span || text === percent) return '';
+  if (/goodput|throughput|request_rate|offered/.test(column)) return 'requests/s';
+  const isRate = Object.values(run?.result?.services ?? {}).some(({metrics: own}) => own?.[column]?.type === 'counter');
+  return column.replaceAll('_', ' ') + (isRate ? ' per s' : '');
+}
+
 /** All that can be charted. @type {(run: Run | null) => Metric[]} */
 export function metricsIn(run) {
   const series = new Set(run?.series?.map(({scope, metric}) => `${scope}.${metric}`));
@@ -239,9 +248,9 @@ function shaped(metric, points, interval, duration) {
  * The curves of a chart, ghosts first, and its faults. Variants have a curve each; a single run
  * has one for each of a few workloads, and is then `split`.
  * @param {Metric} metric
- * @param {{duration: number, lines: Line[]}} shown
+ * @param {{duration: number, lines: Line[], isSaved?: boolean}} shown
  */
-export function curvesOf(metric, {duration, lines}) {
+export function curvesOf(metric, {duration, lines, isSaved}) {
   const current = lines.filter(({ghost}) => !ghost);
   const all = [...new Set(lines.flatMap(({run}) => (run ? measured(run, metric).names : [])))];
   const {legend = {}} = current[0] ?? {};
@@ -258,7 +267,7 @@ export function curvesOf(metric, {duration, lines}) {
       const own = split ? rows.filter((row) => row.name === name) : merged;
       const known = split ? areCases && legend[name] : line.legend?.[''];
       const {label = name, color = ''} = known || {};
-      const series = split && line.ghost ? `${label} (${line.label})` : label;
+      const series = split && (line.ghost || (isSaved && lines.length > 1)) ? `${label} (${line.label})` : label;
       const points = own.map((row) => pointOf(row, series));
       const index = (split ? i : current.indexOf(line)) % palette.length;
       return {
@@ -266,7 +275,7 @@ export function curvesOf(metric, {duration, lines}) {
         source: name,
         ghost: line.ghost === true,
         color: line.ghost ? ghostColor : color || palette[index],
-        dash: line.ghost ? 0 : index,
+        dash: line.ghost && !split ? 0 : index,
         points: shaped(metric, points, interval, duration),
       };
     });

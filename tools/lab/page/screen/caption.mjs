@@ -1,73 +1,48 @@
 // What a saved chart says about its runs, so that it can be read without the lab.
-import {assignmentsBetween} from '../../../course/edit.mjs';
-import {setTo} from '../../../report/charts/plot/phrases.mjs';
+import {eventsOf, labelBetween, withoutKeys} from '../../../report/edits.mjs';
 import {distinct} from '../../../report/lists.mjs';
-import {parameterName} from '../../../report/parameters.mjs';
-import {parse, pathOf, valueAt} from '../editor/text.mjs';
-
-/** @typedef {Record<string, any>} Json */
+import {listed} from '../../../report/words.mjs';
+import {parse, same} from '../editor/text.mjs';
 
 /** These labels do not say what sets a run apart. */
 const placeholders = ['Now', 'Pinned', 'Last run'];
-const maxDifferences = 3;
-
-/** @type {(run: Json, other: Json) => string} */
-const faultsOnlyIn = (run, other) =>
-  (run.page.setup.faults ?? [])
-    .filter((/** @type {string} */ phrase) => !other.page.setup.faults?.includes(phrase))
-    .join(', ');
-
-/** "db: 8 cores", "with redis" @type {(run: Json, other: Json) => string[]} */
-function differences(run, other) {
-  const scenario = /** @type {Json} */ (parse(run.text));
-  const hasSeveral = Object.keys(scenario.services).length > 1;
-  const [regions, otherRegions] = [run, other].map(({result}) =>
-    Object.keys(result.as_run.topology?.regions ?? {}),
-  );
-  // Other regions bring other hosts and other places of the clients.
-  const isMoved = regions.join() !== otherRegions.join();
-  const named = isMoved ? [`in ${regions.join(' + ')}`] : [];
-  const more = assignmentsBetween(parse(other.text), scenario, true).flatMap((assignment) => {
-    const [pointer] = assignment.split('=');
-    const [, section, name, key] = pointer.split('/');
-    if (/^(\$schema|name|description|expect|sweep)$/.test(section)) return [];
-    if (isMoved && (section === 'topology' || key === 'from')) return [];
-    if (/^(faults|changes)$/.test(section)) {
-      const [own, lacking] = [faultsOnlyIn(run, other), faultsOnlyIn(other, run)];
-      return own || (lacking ? `without ${lacking}` : []);
-    }
-    const value = valueAt(scenario, pathOf(pointer)) ?? valueAt(run.result.as_run, pathOf(pointer));
-    const setting = key || !name ? parameterName({pointer, name: pointer}) : name;
-    const owner = key && hasSeveral && section === 'services' ? `${name}: ` : '';
-    if (value === undefined || value === null) return `${owner}without ${setting}`;
-    const isNested = [value].flat().some((each) => each?.constructor === Object);
-    return owner + (isNested ? `with ${setting}` : setTo(setting, String(value)));
-  });
-  return [...named, ...more];
-}
 
 /**
  * Names each line by what differs, and lists the system and the set-up that all runs share.
- * @param {import('../../../report/charts/live_data.mjs').Line[]} lines  One or two.
+ * @param {{label: string, run: Record<string, any>}[]} lines  One or two.
  */
 export function captioned(lines) {
-  const runs = lines.map(({run}) => /** @type {Json} */ (run));
-  if (!runs.every(({result}) => result)) throw new Error('Wait for the run to end.');
-  const [first = [], ...others] = runs.map(({architecture: {name, services}, result, page}) => {
+  if (!lines.every(({run}) => run.result)) throw new Error('Wait for the run to end.');
+  const sides = lines.map((line) => {
+    const {architecture: {name, services}, result, page: {setup}, text} = line.run;
+    const scenario = parse(text);
+    const events = eventsOf(scenario, result.as_run);
     const models = Object.entries(services)
       .filter(([service]) => !result.services[service].part_of)
       .map(([, {preset, model}]) => preset ?? model);
     const system = distinct(models).filter((model) => !name.includes(model));
-    return [name, system.join(', '), ...page.setup.phrases].filter(Boolean);
+    const calm = setup.phrases.filter((/** @type {string} */ each) => !setup.faults?.includes(each));
+    const phrases = [name, system.join(', '), ...calm.map(withoutKeys), ...events.map(({phrase}) => phrase)];
+    // The marks on the chart have the names of the timeline.
+    const faults = result.faults.map((/** @type {Record<string, any>} */ fault) => {
+      const own = events.filter(({at, kind}) => at === fault.from && (kind === 'change') === (fault.kind === 'change'));
+      return own.length === 1 ? {...fault, label: own[0].name} : fault;
+    });
+    return {...line, scenario, phrases, run: {...line.run, result: {...result, faults}}};
   });
-  const named = lines.map((line, i) => {
-    if (!placeholders.includes(line.label)) return line;
-    const all = distinct(runs.length > 1 ? differences(runs[i], runs[1 - i]) : [first[0]]);
-    const more = all.length > maxDifferences ? ` and ${all.length - maxDifferences} more` : '';
-    return {...line, label: all.slice(0, maxDifferences).join(', ') + more};
+  const [first, second = first] = sides;
+  const named = sides.map((side) => {
+    const other = side === first ? second : first;
+    const label = labelBetween(side.scenario, other.scenario, side.run.result.as_run) || side.phrases[0];
+    return placeholders.includes(side.label) ? {...side, label} : side;
   });
+  const [own, others] = [first, second].map(({scenario}) => scenario.services);
+  const differing = Object.keys(own).filter((name) => !same(own[name], others[name]));
+  const isInDoubt = Object.keys(own).length > 1 && same(Object.keys(own), Object.keys(others));
+  const where = isInDoubt && differing.length > 0 && `the lines differ in ${listed(differing)}`;
+  const shared = first.phrases.filter((phrase) => second.phrases.includes(phrase));
   return {
-    lines: named[0]?.label === named[1]?.label ? lines : named,
-    setup: first.filter((phrase) => others.every((each) => each.includes(phrase))),
+    lines: named[0].label === named[1]?.label ? sides : named,
+    setup: [...shared, where].filter(Boolean),
   };
 }

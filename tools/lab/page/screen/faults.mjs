@@ -1,6 +1,9 @@
 // The faults that a click adds at the playhead.
+import {secondsOf} from '../../../report/schedule.mjs';
 import {duration, edit, editAll, lastResult, player, scenario, seek, time} from '../state.mjs';
 import {editInLongerRun} from './longer.mjs';
+
+export {secondsOf};
 
 /** @typedef {Record<string, {title: string, run: () => void}>} Actions */
 
@@ -9,26 +12,6 @@ const failoverTimers = [
   ...['election_timeout_max', 'session_timeout', 'heartbeat_timeout', 'failure_timeout'],
   ...['suspect_after', 'dead_after', 'lost_after'],
 ];
-
-/** @type {[RegExp, number][]} */
-const units = [
-  [/^n/, 1e-9],
-  [/^([uµ]|micro)/, 1e-6],
-  [/^(ms|milli)/, 1e-3],
-  [/^s/, 1],
-  [/^m/, 60],
-  [/^h/, 3600],
-  [/^d/, 86400],
-  [/^w/, 7 * 86400],
-  [/^y/, 365 * 86400],
-];
-
-/** @type {(text: unknown, otherwise: number) => number} */
-export function secondsOf(text, otherwise) {
-  const [, number, unit = ''] = /^([\d.]+)\s*(\D+)$/.exec(String(text)) ?? [];
-  const size = units.find(([pattern]) => pattern.test(unit))?.[1];
-  return size ? Number(number) * size : otherwise;
-}
 
 /** Rounded to between a hundredth and a thousandth of the run. @param {number} seconds */
 export function timeText(seconds) {

@@ -18,10 +18,7 @@ const canChangeKeys = ({keys, mix, produce, subscribe, arrivals}) =>
 
 /** @param {[string, any][]} workloads as they ran */
 function hotKey(workloads) {
-  const set = workloads.map(([name, {keys: {count, first}}]) => [
-    pointerOf(['workloads', name, 'keys']),
-    {count, first, hotspot: {keys: 1 / count, operations: 0.5}},
-  ]);
+  const set = workloads.map(([name, {keys}]) => [pointerOf(['workloads', name, 'keys']), {...keys, hot_key: '50%'}]);
   strike('changes', {}, (at) => [{at: timeText(at), set: Object.fromEntries(set)}]);
 }
 

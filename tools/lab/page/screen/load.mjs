@@ -2,33 +2,17 @@
 import {html} from 'htm/preact';
 import {useRef} from 'preact/hooks';
 
+import {knobsIn, perSecond} from '../../../report/schedule.mjs';
 import {amount} from '../../../report/words.mjs';
 import {overrideAt} from '../editor/effective.mjs';
 import {editAll, lanes, lastResult, scenario, text} from '../state.mjs';
 
-/**
- * @typedef {{path: (string | number)[], number: number, unit: string}} Knob  Sessions have no unit.
- */
+/** @typedef {import('../../../report/schedule.mjs').Knob} Knob */
 
-const ratePattern = /^([\d_ .]*\d(?:e\d+)?)(\s*[kM]?\s*(?:[a-z]*\s*(?:\/|per).*|[rqt]ps))$/;
 /** The slider goes so many times below and above its first load, and above the capacity. */
 const reach = {down: 10, up: 20, capacity: 2};
 /** The least time between two runs during a drag, in milliseconds. */
 const dragInterval = 120;
-
-/** @type {(value: any, path: Knob['path']) => Knob[]} */
-export function knobsIn(value, path) {
-  if (typeof value === 'object') {
-    return Object.entries(value ?? {}).flatMap(([key, item]) =>
-      knobsIn(item, [...path, Array.isArray(value) ? Number(key) : key]),
-    );
-  }
-  if (typeof value === 'number') {
-    return /(target|sessions)$/.test(`${path.at(-1)}`) ? [{path, number: value, unit: ''}] : [];
-  }
-  const [, number, unit] = ratePattern.exec(value) ?? [];
-  return number ? [{path, number: Number(number.replace(/[_ ]/g, '')), unit}] : [];
-}
 
 /** Returns the controls of each workload, defaults included. */
 export const knobsOfWorkloads = () =>
@@ -43,13 +27,6 @@ const knobsOfChanges = () =>
   knobsIn(scenario.value.changes ?? [], ['changes']).filter(({path}) =>
     /^\/workloads\/[^/]+\/(arrivals|sessions)/.test(`${path[3]}`),
   );
-
-/** @param {Knob} knob */
-export function perSecond({number, unit}) {
-  const multiple = {k: 1e3, M: 1e6}[unit.trim()[0]] ?? 1;
-  const period = {m: 60, h: 3600, d: 86400}[/(?:\/|per)\s*(\w)/.exec(unit)?.[1] ?? ''] ?? 1;
-  return (number * multiple) / period;
-}
 
 /** @type {(knob: Knob, factor: number) => [Knob['path'], unknown]} */
 export const multiplied = ({path, number, unit}, factor) => [

@@ -2,10 +2,11 @@
 import {useSignal} from '@preact/signals';
 import {html} from 'htm/preact';
 
+import {eventsOf} from '../../../report/edits.mjs';
 import {removeEvent} from '../editor/design.mjs';
 import * as state from '../state.mjs';
 import {secondsOf, timeText} from './faults.mjs';
-import {editSpike, spikeAt} from './spikes.mjs';
+import {editSpike} from './spikes.mjs';
 
 /**
  * @typedef {object} Bar
@@ -20,7 +21,6 @@ import {editSpike, spikeAt} from './spikes.mjs';
  */
 
 const {duration, player, playing, selection, time} = state;
-const schedule = ['at', 'for', 'every', 'until', 'mtbf', 'mttr', 'label', 'one_way'];
 const speeds = [0.1, 0.25, 1, 4];
 
 export const togglePlaying = () => (playing.value ? player.pause() : player.play());
@@ -28,38 +28,19 @@ export const togglePlaying = () => (playing.value ? player.pause() : player.play
 /** @param {number} seconds */
 const share = (seconds) => `${Math.min(100, (100 * seconds) / duration.value)}%`;
 
-/** @param {any} entry  A fault or a change. */
-function labelOf(entry) {
-  const [kind = '', value] = Object.entries(entry).find(([key]) => !schedule.includes(key)) ?? [];
-  let target = value?.target ?? value?.between ?? value;
-  if (kind === 'partition' && Array.isArray(value))
-    target = value.join(' | ').replaceAll(',', ', ');
-  if (kind === 'set') target = Object.keys(value ?? {}).map((pointer) => pointer.split('/').at(-1));
-  const repeats = entry.every ? `, every ${entry.every}` : entry.mtbf ? ', at random' : '';
-  return `${entry.label ?? `${kind} ${target}`.replace(/\/rest\b/, '')}${repeats}`;
-}
-
 /** Each in the first row that has room for it. @returns {Bar[]} */
 export function bars() {
   /** @type {number[]} */
   const rowEnds = [];
-  const all = /** @type {const} */ (['fault', 'change']).flatMap((kind) =>
-    [state.scenario.value[`${kind}s`] ?? []].flat().flatMap((given, index) => {
-      if (kind === 'change' && spikeAt(index - 1)) return [];
-      const spike = kind === 'change' ? spikeAt(index) : undefined;
-      const entry = Object(given);
-      const from = secondsOf(entry.at, 0);
-      const isInstant = kind === 'change' || 'flush' in entry;
-      const repeats = Boolean(entry.every ?? entry.mtbf);
-      const lasts = repeats
-        ? secondsOf(entry.until, Infinity) - from
-        : secondsOf(entry.for, Infinity);
-      const length = spike?.length ?? (isInstant ? 0 : lasts);
-      const stretches = Boolean(spike) || (!isInstant && !repeats);
-      const label = labelOf({...entry, ...(spike && {label: spike.label})});
-      return [{kind, index, from, length, row: 0, label, stretches, spike}];
-    }),
-  );
+  const events = eventsOf(state.scenario.value, state.lastResult.value?.result.as_run);
+  const all = events.map(({kind, index, entry, name: label, at: from, spike}) => {
+    const isInstant = kind === 'change' || 'flush' in entry;
+    const repeats = Boolean(entry.every ?? entry.mtbf);
+    const lasts = repeats ? secondsOf(entry.until, Infinity) - from : secondsOf(entry.for, Infinity);
+    const length = spike?.length ?? (isInstant ? 0 : lasts);
+    const stretches = Boolean(spike) || (!isInstant && !repeats);
+    return {kind, index, from, length, row: 0, label, stretches, spike};
+  });
   for (const bar of [...all].sort((a, b) => a.from - b.from)) {
     const free = rowEnds.findIndex((end) => end <= bar.from);
     bar.row = free < 0 ? rowEnds.length : free;

@@ -1,4 +1,5 @@
 // The layers of a panel that shows one metric.
+import {setTo} from '../../edits.mjs';
 import {BadInput} from '../../json.mjs';
 import {distinct, groupBy} from '../../lists.mjs';
 import {scaled} from '../../metrics.mjs';
@@ -11,7 +12,7 @@ import {byShape, onWhite, scaleOf} from '../intervals.mjs';
 import {failureLabel, isFailing, lineLayers} from '../lines.mjs';
 import {parameterAxis} from '../sweep_lines.mjs';
 import {isGeometric, spansDecades, timeAxis, timeMarks, titledAxis} from './axes.mjs';
-import {setTo, valueText} from './phrases.mjs';
+import {valueText} from './phrases.mjs';
 import {quantityOf, remarkOn} from './words.mjs';
 
 /**
@@ -129,7 +130,7 @@ function againstLayers(chart, panel, rows) {
     .map((row, i) => ({
       ...row,
       x: places[i].value,
-      setting: row.x === null ? '' : setTo(parameterName(chart.parameter), written(row.x)),
+      setting: row.x === null ? '' : setTo(chart.parameter, written(row.x)),
     }))
     .filter(({x}) => x !== null);
   const numbers = rowsOf(peers, peers).flatMap(({value}) => value ?? []);

@@ -1,17 +1,6 @@
-// How a chart names a setting and a fault. The lab's saved charts use it too, in the browser.
+// How a chart names a value and a fault. The lab's saved charts use it too, in the browser.
 import {effectOfChange} from '../../changes.mjs';
 import {distinct} from '../../lists.mjs';
-import {counted} from '../../words.mjs';
-
-/** "3 nodes", "W = 2", "replication delay 10 ms" @param {string} setting @param {string} value */
-export function setTo(setting, value) {
-  if (/^(\w+|\w+ node)s$/.test(setting) && /^\d+$/.test(value))
-    return counted(Number(value), setting.slice(0, -1));
-  if (setting === 'partitioner')
-    return `${value} ${/^(modulo|consistent|rendezvous|jump)$/.test(value) ? 'hashing' : 'partitioning'}`;
-  const name = {'read quorum': 'R', 'write quorum': 'W'}[setting] ?? setting;
-  return `${name}${name.length > 1 && /^\d/.test(value) ? ' ' : ' = '}${valueText(value)}`;
-}
 
 /** @param {string} value of a setting */
 export const valueText = (value) =>

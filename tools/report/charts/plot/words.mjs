@@ -1,10 +1,11 @@
 // The names, the title and the subtitle of the chart of `faultline plot`.
+import {setTo, withoutKeys} from '../../edits.mjs';
 import {distinct} from '../../lists.mjs';
 import {metricOf, units} from '../../metrics.mjs';
 import {parameterName} from '../../parameters.mjs';
 import {stageOf} from '../../phases.mjs';
 import {amount, counted, listed} from '../../words.mjs';
-import {faultPhrase, setTo} from './phrases.mjs';
+import {faultPhrase} from './phrases.mjs';
 
 /** @typedef {import('./chart.mjs').Chart} Chart */
 /** @typedef {import('./chart.mjs').Part} Part */
@@ -90,9 +91,7 @@ export function lineNames(parts) {
     );
   const traits = parts.map((part) => [
     part.scenario,
-    part.series.replace(/(\S+) = ([^,]+)/g, (_, name, value) =>
-      setTo(parameterName({name, pointer: name}), value),
-    ),
+    part.series.replace(/(\S+) = ([^,]+)/g, (_, name, value) => setTo(name, value)),
     hasRivals(part) ? part.of : '',
     groupName(part.group),
   ]);
@@ -199,10 +198,9 @@ export function captionOf(chart) {
       !/^("expect"|the file's)/.test(each) &&
       (kind === 'throughput' || !each.startsWith('a run of')),
   );
-  const all = [...(scenarios.length === 1 ? scenarios : []), ...setup, ...notes.filter(Boolean)];
+  const all = [...(scenarios.length === 1 ? scenarios : []), ...setup.map(withoutKeys), ...notes.filter(Boolean)];
   return all
     .join('; ')
-    .replace(' (work)', '')
     .replace('; timeout', '; client timeout')
     .replace(/(?<=\d) /g, '\u00a0');
 }
