@@ -46,10 +46,9 @@ function nameOf(scenario, asRun, pointer, value = inForce(scenario, asRun, point
   if (value === undefined || value === null) return '';
   if (key === 'acks' && value >= 0 && /^mongodb/.test(scenario.services?.[owner]?.preset)) return `w: ${value + 1}`;
   if (key === 'mix' && /\/(get|put)$/.test(pointer)) {
-    const mix = inForce(scenario, asRun, pointer.replace(/\/\w+$/, ''));
+    const mix = {...inForce(scenario, asRun, pointer.slice(0, -4)), [pointer.slice(-3)]: value};
     return setTo('writes', `${amount((100 * (mix.put ?? 0)) / Object.values(mix).reduce((a, b) => a + b))}%`);
   }
-  if (value.hot_key) return 'hot key';
   const isNested = [value].flat().some((each) => each?.constructor === Object);
   return isNested ? `other ${parameterName({pointer, name: pointer})}` : setTo(pointer, [value].flat().join(' + '));
 }
@@ -62,9 +61,10 @@ const oneMore = (pointer, count) =>
 function eventName(entry, scenario, asRun) {
   const [kind = '', value] = Object.entries(entry).find(([key]) => !timing.test(key)) ?? [];
   if (kind === 'set') {
-    const names = Object.entries(value ?? {}).map(([pointer, own]) => {
+    const names = Object.entries(value ?? {}).flatMap(([pointer, own]) => {
       const grows = /\/(shards|nodes|hosts)$/.test(pointer) && own === inForce(scenario, asRun, pointer) + 1;
-      return grows ? oneMore(pointer, own) : nameOf(scenario, asRun, pointer, own);
+      if (grows || own?.hot_key) return grows ? oneMore(pointer, own) : 'hot key';
+      return leavesOf(own).map((leaf) => nameOf(scenario, asRun, pointer + leaf, valueAt(own, leaf)));
     });
     return distinct(names).join(', ');
   }
@@ -158,6 +158,7 @@ export function labelBetween(own, other, asRun = {}) {
  * @param {Json} [asRun]  The `as_run` of the edited scenario's result, which supplies the defaults.
  */
 export function labelOf(edit, base = {}, asRun = {}) {
+  /** @type {any} */
   const edited = structuredClone({faults: [], changes: [], ...base});
   for (const assignment of edit) {
     const [pointer, typed] = assignment.split(/=(.*)/s);

@@ -62,7 +62,8 @@ export function perSecond({number, unit}) {
 }
 
 /** @type {(change: Json | undefined, pointer: string) => Knob | undefined} */
-const setBy = (change, pointer) => knobsIn(change?.set?.[pointer], pathOf(pointer))[0];
+const setBy = (change, pointer) =>
+  knobsIn(change?.set?.[pointer], pathOf(pointer)).find(({path}) => path.length === pathOf(pointer).length);
 
 /** Rates are rounded to three digits. @type {(one: number, other: number) => boolean} */
 const isNear = (one, other) => Math.abs(one - other) <= 0.02 * other;

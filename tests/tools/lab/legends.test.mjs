@@ -76,6 +76,7 @@ test('an edit is named by its new value', () => {
     ['no faults', '/faults=[]'],
     ['spike to 6,000/s at 4 s for 2 s', changes(load('4s', '6000/s'), load('6s', '200/s'))],
     ['600 requests/s at 4 s', changes(load('4s', '600/s')), '/duration=90s'],
+    ['75 % writes at 4 s', changes({at: '4s', set: {'/workloads/users/mix/put': 9}})],
     ['', '/name=other'],
   ]) {
     assert.equal(labelOf(edit, base), expected);
@@ -92,7 +93,7 @@ test('a spike is saved beside a steady load, and a new base load moves it', asyn
   await open('app+etcd --load 20/s --duration 20s');
   await click('Spike');
   await assertSaved('steady load', 'spike to 60/s at 4 s for 4 s', 'spike to 60/s');
-  await set('workload', 'clients', 'poisson', '50/s');
+  await set('workload', 'clients', 'arrivals poisson', '50/s');
   assert.deepEqual(await timeline(), ['spike to 150/s']);
   await assertSaved('20 requests/s, spike to 60/s at 4 s for 4 s');
   await click('Undo');

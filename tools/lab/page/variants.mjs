@@ -123,7 +123,7 @@ export function variantsOf(text, comparison, assignments = []) {
       (base && (each.startsWith('/topology') || clientSettings.test(each.split(/[/=]/)[3])));
     const set = comparison.labels ? edits.filter(isOwn) : [];
     return [
-      {label: set.length > 0 ? `${own}, but ${labelOf(set, base || pinned)}` : own, detail: '', text},
+      {label: set.length > 0 ? `${own}, but ${labelOf(set, base || pinned) || 'edited'}` : own, detail: '', text},
       {label: other, detail: 'same load, and the faults that fit it', text: textOf(earlier)},
     ];
   }

@@ -22,7 +22,7 @@ export function captioned(lines) {
       .map(([, {preset, model}]) => preset ?? model);
     const system = distinct(models).filter((model) => !name.includes(model));
     const calm = setup.phrases.filter((/** @type {string} */ each) => !setup.faults?.includes(each));
-    const phrases = [name, system.join(', '), ...calm.map(withoutKeys), ...events.map(({phrase}) => phrase)];
+    const phrases = [name, system.join(', ').replaceAll('_', ' '), ...calm.map(withoutKeys), ...events.map(({phrase}) => phrase)];
     // The marks on the chart have the names of the timeline.
     const faults = result.faults.map((/** @type {Record<string, any>} */ fault) => {
       const own = events.filter(({at, kind}) => at === fault.from && (kind === 'change') === (fault.kind === 'change'));

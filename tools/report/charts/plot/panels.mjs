@@ -3,7 +3,7 @@ import {setTo} from '../../edits.mjs';
 import {BadInput} from '../../json.mjs';
 import {distinct, groupBy} from '../../lists.mjs';
 import {scaled} from '../../metrics.mjs';
-import {parameterName, parameterTitle} from '../../parameters.mjs';
+import {parameterTitle} from '../../parameters.mjs';
 import {numberOf, written} from '../../sweep.mjs';
 import {bySeries, palette} from '../../theme.mjs';
 import {roughPercent} from '../../words.mjs';
