@@ -1,5 +1,5 @@
 # Embeds the scenarios that `faultline init` writes: scenarios/systems/NAME.json and
-# scenarios/designs/NAME/NAME.json, and the catalogue of parts.
+# scenarios/designs/NAME/NAME.json, the catalogue of parts, and the words for edits.
 file(GLOB system_files CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/scenarios/systems/*.json)
 file(GLOB design_files CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/scenarios/designs/*/*.json)
 foreach(kind system design)
@@ -16,7 +16,9 @@ endforeach()
 
 set(part_file ${CMAKE_SOURCE_DIR}/tools/starters/parts.json)
 file(READ ${part_file} parts)
-set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${part_file})
+set(wording_file ${CMAKE_SOURCE_DIR}/tools/report/edits.json)
+file(READ ${wording_file} wording)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${part_file} ${wording_file})
 
 set(starter_files ${CMAKE_CURRENT_BINARY_DIR}/starter_files.cpp)
 file(CONFIGURE OUTPUT ${starter_files} @ONLY CONTENT [[
@@ -25,6 +27,8 @@ namespace faultline {
 std::vector<StarterFile> system_starters() { return {@system_entries@}; }
 std::vector<StarterFile> design_starters() { return {@design_entries@}; }
 std::string_view part_catalogue() { return R"JSON(@parts@)JSON"; }
+extern const std::string_view edit_wording;
+const std::string_view edit_wording = R"JSON(@wording@)JSON";
 }
 ]])
 target_sources(command_line PRIVATE ${starter_files})

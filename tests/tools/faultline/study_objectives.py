@@ -51,6 +51,16 @@ class Objectives(ProgramCase):
         self.assertEqual(Path("out/study.md").read_text().splitlines()[2], f"**{verdict}**")
         self.assertIn(f"<h1>{verdict}</h1>", Path("out/study.html").read_text())
 
+    def test_designs_and_changes_are_named_in_words(self):
+        change = {"at": "1s", "set": {"/workloads/users/arrivals/poisson": "1200/s"}}
+        designs = {"small": {"db.nodes": 3, "db.cores": 1}, "large": {"db.nodes": 5, "db.cores": 8}}
+        study = ETCD | {"duration": "2s", "changes": [change], "designs": designs}
+        del study["conditions"], study["expect"]
+        output("compare", write("s.json", study), "--out", "table.md")
+        text = Path("table.md").read_text()
+        self.assertIn("- small: 3 nodes, db with 1 core.\n- large: 5 nodes, db with 8 cores.", text)
+        self.assertIn("change of users to 1,200 requests/s at 1 s", text)
+
     def test_an_expectation_may_name_its_conditions(self):
         calm = OUTAGE | {"conditions": ["normal"]}
         lenient = OUTAGE | {"below": "30s", "conditions": ["two down"]}

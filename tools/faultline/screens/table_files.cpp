@@ -14,6 +14,8 @@
 #include "sim/run/result/digest.hpp"
 #include "sim/summary/look_up.hpp"
 
+#include "tools/faultline/what_if/label.hpp"
+
 namespace faultline {
 namespace {
 
@@ -77,7 +79,12 @@ std::string study_markdown(const findings::Page& page,
         own.push_back(fmt::format("{} is {}", each.name, each.preset.value_or("")));
     }
     for (const Json& edit : member_at(study, {"edits", run.name})) {
-      if (!as_typed(edit).contains("preset=")) own.push_back(as_typed(edit));
+      const std::string label = what_if::label_of(as_typed(edit));
+      const auto says_it = [&](const std::string& each) {
+        return each.ends_with(label) || label.ends_with(" with " + each);
+      };
+      if (!as_typed(edit).contains("preset=") && std::ranges::none_of(own, says_it))
+        own.push_back(label);
     }
     if (!own.empty()) designs.push_back(fmt::format("{}: {}.", run.name, fmt::join(own, ", ")));
   }

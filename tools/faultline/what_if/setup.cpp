@@ -19,6 +19,7 @@
 #include "sim/summary/look_up.hpp"
 
 #include "tools/faultline/chains/parts.hpp"
+#include "tools/faultline/what_if/label.hpp"
 
 namespace faultline::what_if {
 namespace {
@@ -103,7 +104,12 @@ std::vector<std::string> fault_phrases(const Scenario& scenario) {
                                                             "random_crashes", "region_outage"});
     std::string text = wording::in_words(each.kind) + (is_noun ? "" : " fault");
     kinds.insert(text);
-    if (!each.what.empty() && each.what.size() <= max_target)
+    // A change of one setting is described as "users: arrivals/poisson=600/s".
+    const std::size_t colon = each.what.find(": ");
+    if (is_change && colon != std::string::npos && std::ranges::count(each.what, '=') == 1 &&
+        each.what.find_first_of(",;") == std::string::npos)
+      text += " of " + each.what.substr(0, colon) + " to " + label_of(each.what.substr(colon + 2));
+    else if (!each.what.empty() && each.what.size() <= max_target)
       text += (each.kind == "partition" ? " " : " of ") + each.what;
     text += fmt::format(" {} {:g} s", each.between_failures ? "from" : "at", seconds(each.at));
     if (each.length && !is_change) text += fmt::format(" for {:g} s", seconds(*each.length));
@@ -247,7 +253,7 @@ std::vector<std::string> setup_of(const Scenario& scenario, bool brief, bool is_
   if (scenario.workloads.size() == 1 && clients.type != nullptr && has_hot_key)
     phrases.push_back(fmt::format("one key gets {:g} % of them", 100 * keys.hot_operations));
   if (scenario.workloads.size() == 1 && keys.away)
-    phrases.push_back(fmt::format("away={:g}%", 100 * *keys.away));
+    phrases.push_back(label_of(fmt::format("away={:g}%", 100 * *keys.away)));
   if (scenario.workloads.size() > 1 || clients.type != nullptr ||
       (brief && !is_chain && services.size() > 3))
     return phrases;
