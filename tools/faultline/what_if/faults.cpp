@@ -17,6 +17,7 @@
 #include "sim/summary/look_up.hpp"
 
 #include "tools/faultline/chains/wiring.hpp"
+#include "tools/faultline/what_if/label.hpp"
 #include "tools/faultline/what_if/names.hpp"
 #include "tools/faultline/what_if/workloads.hpp"
 
@@ -231,7 +232,7 @@ Incident incident_of(const std::string& option, const std::string& value, const 
     if (equals == std::string::npos) throw BadValue("has no value (for example shards=6@20s)");
     if (const std::string load = value.substr(equals + 1); value.starts_with("load="))
       return {{{"label", "change load to " + load}, {"set", load_change(load, scenario)}},
-              "change to " + value};
+              "change to " + label_of(value)};
     const std::string name = value.substr(0, equals);
     const std::size_t dot = name.rfind('.') + 1;
     const bool isolates = name.substr(dot) == "isolate";
@@ -244,11 +245,11 @@ Incident incident_of(const std::string& option, const std::string& value, const 
       const Json target = isolates ? named : with_service_name(written, named);
       return {{{"set",
                 {{pointer_to("/services", store) + (isolates ? "/isolate" : "/leader"), target}}}},
-              "change to " + value};
+              "change to " + label_of(value)};
     }
     const Json own = assignments_of(written, resolve(written, name, subject),
                                     json_or_text(value.substr(equals + 1)));
-    return {{{"set", with_wiring(written, own)}}, "change to " + value};
+    return {{{"set", with_wiring(written, own)}}, "change to " + label_of(value)};
   }
   if (option == "flush")
     return {{{"flush", with_service_name(written, value)}}, "flush of " + value};
