@@ -11,6 +11,7 @@ extern const std::string_view edit_wording;
 
 std::string faultline::what_if::label_of(const std::string& edit) {
   static const Json wording = parse_strict(edit_wording);
+  if (edit.size() > 200) return edit;  // std::regex recurses for each character.
   const std::string dotted =
       std::regex_replace(edit, std::regex("^/(services|workloads)/([^/]+)/"), "$2.");
   std::smatch parts;

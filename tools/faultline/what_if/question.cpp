@@ -20,6 +20,7 @@
 
 #include "tools/faultline/chains/wiring.hpp"
 #include "tools/faultline/what_if/faults.hpp"
+#include "tools/faultline/what_if/label.hpp"
 #include "tools/faultline/what_if/lists.hpp"
 #include "tools/faultline/what_if/names.hpp"
 #include "tools/faultline/what_if/patterns.hpp"
@@ -479,7 +480,8 @@ void Question::finish(double timer, const std::optional<std::uint64_t>& seed) {
   for (const Edit& each : line_.edits) {
     const std::string text = each.name + "=" + each.value;
     if (each.layer == Layer::setting && !text.starts_with('/') &&
-        !(each.is_in_name && is(Line::Source::chain)) && std::ranges::count(setup, text) == 0)
+        !(each.is_in_name && is(Line::Source::chain)) &&
+        std::ranges::count(setup, text) + std::ranges::count(setup, label_of(text)) == 0)
       assumptions_.push_back(text);
   }
   faults_ = fault_phrases(calm);
