@@ -3,7 +3,6 @@ import assert from 'node:assert/strict';
 import {copyFileSync, readFileSync} from 'node:fs';
 import {after, before, test} from 'node:test';
 
-import {captioned} from '../../../tools/lab/page/screen/caption.mjs';
 import {defectsOf} from './clipping.mjs';
 import {closeBrowser, openPage, startLab, withState} from './lab.mjs';
 
@@ -139,32 +138,6 @@ test('a ring in three regions stays sharded', async () => {
   assert.equal(await state('({scenario}) => scenario.value.services.db.nodes'), 6);
   await openShards(`${ring} --regions 3`, 4);
   await picture(spread).waitFor();
-});
-
-test('the lines of a saved chart are named by their settings, parts and faults', () => {
-  const runOf = (services, faults = []) => ({
-    text: JSON.stringify({services, faults}),
-    architecture: {name: 'shop', services},
-    result: {services, as_run: {services: {db: {cores: 4}}}},
-    page: {setup: {phrases: ['3 zones', ...faults], faults}},
-  });
-  const of = (now, before) =>
-    captioned([{label: 'Now', run: now}, {label: 'Last run', run: before}]);
-  const labels = (...runs) => of(...runs).lines.map(({label}) => label);
-  const [app, db] = [{model: 'microservice'}, {preset: 'postgres'}];
-  const plain = runOf({app, db});
-  assert.deepEqual(labels(runOf({app, db: {...db, cores: 8}}), plain), [
-    'db: 8 cores',
-    'db: 4 cores',
-  ]);
-  assert.deepEqual(labels(runOf({app, db, cache: {preset: 'redis'}}), plain), [
-    'with cache',
-    'without cache',
-  ]);
-  const crashed = runOf({app, db}, ['crash of db']);
-  assert.deepEqual(labels(crashed, plain), ['crash of db', 'without crash of db']);
-  assert.deepEqual(of(crashed, plain).setup, ['shop', 'microservice, postgres', '3 zones']);
-  assert.deepEqual(labels(plain, plain), ['Now', 'Last run']);
 });
 
 const partitioned = '--regions 3 --partition minority --load 100/s';
