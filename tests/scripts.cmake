@@ -44,9 +44,15 @@ set_tests_properties(tools/faultline/screens.py PROPERTIES LABELS ci:tools/fault
 
 file(GLOB_RECURSE scripts CONFIGURE_DEPENDS RELATIVE ${tests} *.test.mjs)
 foreach(script IN LISTS scripts)
-  faultline_test_command(${script} ${script} node --test ${tests}/${script})
-  set_tests_properties(${script} PROPERTIES ENVIRONMENT FAULTLINE=${program}
-                                            WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
+  set(names ${script})
+  set(runner node --test)
+  if(script IN_LIST sampled)
+    list(APPEND names "${script} --quick")
+    set(runner node)  # The option --test would keep --quick from the script.
+  endif()
+  faultline_test_command(${script} ${script} ${runner} ${tests}/${script})
+  set_tests_properties(${names} PROPERTIES ENVIRONMENT FAULTLINE=${program}
+                                           WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
 endforeach()
 # Each starts a browser, a server and simulations.
 list(FILTER scripts INCLUDE REGEX ^tools/lab/)

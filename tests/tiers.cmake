@@ -37,6 +37,7 @@ set(sampled
     release/release.sh
     sim/experiment/cap/cap.py
     sim/experiment/sweep/sweep.sh
+    tools/course/edit.test.mjs
     tools/faultline/cli.sh
     tools/faultline/own_files.py
     tools/faultline/screens.py

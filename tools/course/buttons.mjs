@@ -3,7 +3,7 @@ import {at, InputError} from './errors.mjs';
 import {keyOf, simulatedPart} from './experiment.mjs';
 import {fillTemplate} from './metrics.mjs';
 
-/** @typedef {{label: string, expected: {template: string, wanted: string}[]}} Button */
+/** @typedef {{label: string, from?: string, expected: {template: string, wanted: string}[]}} Button */
 
 /** @type {(section: string, count: number) => Button[]} None if the section has no comment. */
 export function readButtons(section, count) {
@@ -13,12 +13,13 @@ export function readButtons(section, count) {
   }
   return (entries ?? []).map((entry) => {
     const [label, ...claims] = entry.split(/\n +/);
+    const from = claims[0]?.startsWith('from ') ? claims.shift()?.slice(5) : undefined;
     const expected = claims.map((claim) => {
-      const [, template, wanted] = /^(\{.+\}) is (.+)$/.exec(claim) ?? [];
+      const [, template, wanted] = /^(\{.+\}\S*) is (.+)$/.exec(claim) ?? [];
       if (!template) throw new InputError(`"${claim}": write {METRIC} is TEXT, or is LOW to HIGH`);
       return {template, wanted};
     });
-    return {label, expected};
+    return {label, from, expected};
   });
 }
 

@@ -1,6 +1,6 @@
-// Applies --set to a lesson's table, so that each label stays true. An edit of a setting in which
-// the cases differ adds a case, and any other edit changes all of them. The terminal and the lab
-// both use it.
+// Applies --set to a lesson's table, for the terminal and the lab. An edit adds the case "Your run".
+// Only an edit of a workload or seed that the cases share runs all of them again.
+import {labelOf} from '../report/edits.mjs';
 import {subjectOf} from './metrics.mjs';
 
 /**
@@ -8,9 +8,11 @@ import {subjectOf} from './metrics.mjs';
  * @typedef {import('./experiment.mjs').Cell} Cell
  * @typedef {Record<string, {set: string[], scenario: any}>} Edit  For each file that it changes,
  *   it has the assignments, as "/pointer=value", and the scenario as it is written.
- * @typedef {{distance: number, owners: string, values: string, overrides: string[]}} Contact
+ * @typedef {{distance: number, values: string, overrides: string[]}} Contact
  *   How an edit meets a cell: the number of calls from what the cell measures to the nearest
  *   services that it changes, what their files set, and what the cell's run sets in its place.
+ * @typedef {{label?: string, from?: string, run?: string[]}} Origin  It has the text of the button
+ *   that made an edit, and the label and the run of the case that the user started from.
  */
 
 /** Parts that never call each other are this far apart. They may still share a host or a link. */
@@ -83,11 +85,15 @@ function distanceBetween({services, workloads}, from, to) {
 function contactOf({run, template = ''}, edit) {
   if (!run) return null;
   const {set = [], scenario = {}} = edit[run[0]] ?? {};
-  const distances = set.map((each) =>
+  // A new part or a setting of the whole run is equally near to all cells, so the others decide.
+  const parts = {...scenario.services, ...scenario.workloads};
+  const owned = set.filter((each) => parts[ownerAndKey(each)[0]]);
+  const deciding = owned.length > 0 ? owned : set;
+  const distances = deciding.map((each) =>
     distanceBetween(scenario, subjectOf({template}), ownerAndKey(each)[0]),
   );
   const distance = Math.min(...distances);
-  const nearest = set.filter((_, i) => distances[i] === distance);
+  const nearest = deciding.filter((_, i) => distances[i] === distance);
   const valueOf = (/** @type {string} */ each) =>
     pointerOf(each)
       .split('/')
@@ -97,7 +103,6 @@ function contactOf({run, template = ''}, edit) {
   const isWithin = (a, b) => `${pointerOf(a)}/`.startsWith(`${pointerOf(b)}/`);
   return {
     distance,
-    owners: [run[0], ...new Set(nearest.map((each) => ownerAndKey(each)[0]))].join(),
     values: JSON.stringify(nearest.map((each) => [ownerAndKey(each)[1], valueOf(each)])),
     overrides: assignmentsOf(run.slice(1)).filter((word) =>
       set.some((each) => isWithin(word, each) || isWithin(each, word)),
@@ -105,113 +110,63 @@ function contactOf({run, template = ''}, edit) {
   };
 }
 
-/** @type {(contacts: (Contact | null)[]) => boolean} */
-const differ = (contacts) =>
-  new Set(contacts.flatMap((each) => (each ? JSON.stringify({...each, owners: ''}) : []))).size > 1;
-
-/** @type {(set: string[]) => string} As "read_quorum=2". A list or an object is left out. */
-export function editText(set) {
-  const named = set.map((each) =>
-    each
-      .replace(/^\/(?:(?:services|workloads)\/[^/=]+\/)?/, '')
-      .replace(/^(?:[^=]*\/)?([^=]*)=[[{].*/s, 'other $1')
-      .replace(/^([^=]*)=null$/, 'no $1'),
-  );
-  return [...new Set(named)].join(' ');
-}
-
-/** @type {(label: string, set: string[]) => string} As "R=1, W=1, but read_quorum=2". */
-export const labelWith = (label, set) => `${label}, but ${editText(set)}`;
-
-/**
- * Whether a label such as "R=2, W=1" states a number that the edit replaces.
- * @type {(label: string, contact: Contact | null) => boolean}
- */
-const isStatedBy = (label, contact) =>
-  [...(contact?.values.replace(/"seed",\d+/, '').matchAll(/(?<=,"?)[\d.]+/g) ?? [])].some(
-    ([number]) =>
-      label
-        .match(/(?<![\w.])\d+(?:[,.]\d+)*/g)
-        ?.some((each) => each.replaceAll(',', '') === number),
-  );
+/** @type {(values: unknown[]) => boolean} It ignores the cells that are written by hand. */
+const differ = (values) =>
+  new Set(values.filter(Boolean).map((each) => JSON.stringify(each))).size > 1;
 
 /**
  * It simulates nothing. A cell that it changes has its former run as its `base`.
- * @param {Experiment} experiment @param {Edit} edit
- * @param {string[]} [opened]  The user has edited this run, so an added case starts from it.
- * @returns {Experiment}
+ * @type {(experiment: Experiment, edit: Edit, origin?: Origin) => Experiment}
  */
-export function edited(experiment, edit, opened) {
-  const {metrics, cases} = experiment;
+export function edited(experiment, edit, {label, from, run: opened} = {}) {
+  const {corner, metrics, cases} = experiment;
   const rows = cases.map((each) => {
     const contacts = each.cells.map((cell) => contactOf(cell, edit));
-    const measuring = contacts.filter((_, m) =>
-      subjectOf({template: each.cells[m].template ?? ''}),
-    );
-    const [nearest] = (measuring.length > 0 ? measuring : contacts)
-      .flatMap((contact) => contact ?? [])
-      .sort((a, b) => a.distance - b.distance);
-    const isOpen = Number(each.cells.some(({run}) => opened && String(run) === String(opened)));
-    const overrides = each.cells.flatMap(({run = []}) => run).length;
-    return {...each, contacts, nearest, isOpen, overrides};
+    const measuring = contacts.filter((_, m) => subjectOf({template: '', ...each.cells[m]}));
+    const distances = (measuring.length > 0 ? measuring : contacts).map((c) => c?.distance);
+    const distance = Math.min(...distances.map((own) => own ?? Infinity));
+    const isOpen = each.cells.some(({run}) => opened && String(run) === String(opened));
+    const isChosen = each.label === from;
+    const words = each.cells.flatMap(({run = []}) => run).length;
+    const rank = [label && isChosen ? -1 : distance, -isOpen, -isChosen, words];
+    return {...each, contacts, distance, rank};
   });
-  const distance = Math.min(...rows.map(({nearest}) => nearest?.distance ?? Infinity));
-  if (distance === Infinity) return experiment;
-  // An added case starts from the plainest case of each system that the edit changes.
-  const bases = rows
-    .filter(({nearest}) => nearest?.distance === distance)
-    .sort((a, b) => b.isOpen - a.isOpen || a.overrides - b.overrides)
-    .filter(
-      ({nearest}, i, all) =>
-        distance === unconnected ||
-        all.findIndex((each) => each.nearest.owners === nearest.owners) === i,
-    );
-  const addsCase =
-    distance === unconnected ||
-    metrics.some((_, m) => differ(rows.map(({contacts}) => contacts[m]))) ||
-    rows.some(({label, nearest}) => isStatedBy(label, nearest));
+  const [start] = rows
+    .filter(({distance}) => distance < Infinity)
+    .sort((a, b) => a.rank.map((own, i) => own - b.rank[i]).find(Boolean) ?? 0);
+  if (!start) return experiment;
+  const [{set, scenario}] = start.cells.flatMap(({run}) => (run && edit[run[0]]) ?? []);
+  const name = label ?? (labelOf(set, scenario) || 'the same settings');
 
-  // The metrics vary a setting too if several of them measure the same thing.
-  const [{cells, contacts}] = bases;
-  const kindOf = (/** @type {number} */ m) => cells[m].template?.replace(/ of [^,:}]+/g, '');
-  const alike = (/** @type {number} */ m) =>
-    contacts
-      .filter((_, other) => kindOf(other) === kindOf(m))
-      .map((each) => each && (addsCase ? {...each, distance: 0, values: ''} : each));
-  const reached = [...metrics.keys()].filter((m) => Number(contacts[m]?.distance) < unconnected);
-  const isVaried = (/** @type {number} */ m) =>
-    differ(alike(m)) || isStatedBy(metrics[m], contacts[m]);
-  const added = reached
-    .filter(isVaried)
-    .sort((a, b) => Number(contacts[a]?.distance) - Number(contacts[b]?.distance))
-    .filter((m, i, all) => all.findIndex((other) => kindOf(other) === kindOf(m)) === i);
+  /** @type {(cell: Cell) => Cell} */
+  const changed = (cell) =>
+    cell.run && edit[cell.run[0]] ? {...cell, base: cell.run, run: editedRun(cell.run, edit)} : cell;
+  const isVaried =
+    differ(rows.flatMap(({contacts}) => contacts.map((c) => c && [c.values, c.overrides]))) ||
+    metrics.some((_, m) => differ(rows.map(({contacts}) => contacts[m])));
+  const isOfWorkload = set.every((each) => /^\/(workloads\/|seed=)/.test(each));
+  if (isOfWorkload && !isVaried && start.distance < unconnected) {
+    const all = cases.map((each) => ({...each, cells: each.cells.map(changed)}));
+    return {...experiment, plot: undefined, heading: `Every row was run again: ${name}.`, cases: all};
+  }
 
-  /** @type {Cell} */
-  const blank = {text: ''};
-  const setOf = (/** @type {Cell[]} */ own) =>
-    own.flatMap(({run}) => (run && edit[run[0]]?.set) ?? []);
-  /** @type {(cell: Cell, isNew: boolean) => Cell} */
-  const changed = (cell, isNew) => {
-    if (!cell.run || setOf([cell]).length === 0) return isNew ? blank : cell;
-    return {...cell, base: cell.run, run: editedRun(cell.run, edit), text: isNew ? '' : cell.text};
-  };
-  /** @type {(own: Cell[], isNew: boolean) => Cell[]} */
-  const changedCase = (own, isNew) => [
-    ...own.map((cell, m) => (isVaried(m) ? (isNew ? blank : cell) : changed(cell, isNew))),
-    ...added.map((m) => changed(own[m], true)),
-  ];
+  // If columns differ in the edited setting, none of their headings fits, so the value gets its own.
+  const kinds = start.cells.map(({template}) => template?.replace(/ of [^,:}]+/g, ''));
+  const isSetByColumn = (/** @type {number} */ m) =>
+    differ(start.contacts.map((c, other) => kinds[other] === kinds[m] && c?.overrides));
+  const added = [...kinds.keys()].filter((m) => kinds.indexOf(kinds[m]) === m && isSetByColumn(m));
+  const own = start.cells.map(changed).map((cell) => (cell.base ? {...cell, text: ''} : {text: ''}));
+  const blanks = added.map(() => ({text: ''}));
+  const cells = own.map((cell, m) => (isSetByColumn(m) ? {text: ''} : cell));
+  const row = /^[\d,.]+( ?\S{1,2})?$/.test(start.label) ? `${corner}: ${start.label}` : start.label;
   return {
     ...experiment,
     plot: undefined,
-    metrics: [...metrics, ...added.map((m) => labelWith(metrics[m], setOf([cells[m]])))],
-    cases: addsCase
-      ? [
-          ...cases.map((each) => ({...each, cells: [...each.cells, ...added.map(() => blank)]})),
-          ...rows.filter((each) => bases.includes(each)).map((each) => ({
-            label: labelWith(each.label, setOf(each.cells)),
-            cells: changedCase(each.cells, true),
-          })),
-        ]
-      : cases.map((each) => ({...each, cells: changedCase(each.cells, false)})),
+    heading: `Your run starts from the row “${row}”.`,
+    metrics: [...metrics, ...added.map((m) => `“${metrics[m]}” with your change`)],
+    cases: [
+      ...cases.map((each) => ({...each, cells: [...each.cells, ...blanks]})),
+      {label: `Your run: ${name}`, cells: [...cells, ...added.map((m) => own[m])]},
+    ],
   };
 }

@@ -17,6 +17,7 @@
  * @property {{label: string, cells: Cell[]}[]} cases
  * @property {boolean} byColumn  The page has a column for each case.
  * @property {Plot} [plot]
+ * @property {string} [heading]  It says what an edit has done to the table.
  * @typedef {import('../report/charts/lesson.mjs').Chart} Chart
  */
 
@@ -37,12 +38,13 @@ export const plainestRuns = (experiments) =>
  * @param {Experiment} experiment @param {number[]} [hidden]  These metrics are left out.
  * @returns {Experiment}
  */
-export function simulatedPart({corner, metrics, cases}, hidden = []) {
+export function simulatedPart({corner, heading, metrics, cases}, hidden = []) {
   const isShown = (/** @type {unknown} */ _, /** @type {number} */ m) =>
     !hidden.includes(m) && cases.some(({cells}) => cells[m].run);
   const rows = cases.map(({label, cells}) => ({label, cells: cells.filter(isShown)}));
   return {
     corner,
+    heading,
     metrics: metrics.filter(isShown),
     cases: rows.filter(({cells}) => cells.some(({run}) => run)),
     byColumn: false,

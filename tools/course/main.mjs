@@ -24,7 +24,8 @@ in scenarios/, README.md and all of docs/). docs/internals/lessons.md describes 
 ask for them. A folder named reference gets the pages of the reference.
   --check         changes nothing; exits with status 1 if anything is out of date, or if a lesson
                   lacks a diagram or a chart, has an SVG file that no comment generates or a
-                  command that does not print its table, or fails the checks of --expectations
+                  command that does not print its table, or fails a check of --expectations other
+                  than those of buttons
   --expectations  only checks the expectations of the lessons' scenarios and buttons, and that
                   the cases of each table differ only as its comment says
   --sample        only checks the expectations of one scenario of each lesson
@@ -202,7 +203,8 @@ async function checkClaims(lessons, {sample, seeds}, program, jobs) {
 /** @type {(pages: Page[], checked: Page[], program: string, jobs: number) => Promise<Update>} */
 async function regenerate(pages, checked, program, jobs) {
   const scenarios = checked.flatMap(quickScenarios);
-  const sections = checked.flatMap(({file}) => readSections('', file));
+  // Only --expectations, which has no pages, simulates the buttons.
+  const sections = pages.length > 0 ? [] : checked.flatMap(({file}) => readSections('', file));
   const pictures = pages.flatMap((page) => page.pictures);
   for (const picture of pictures) {
     const first = pictures.find(({file}) => file === picture.file) ?? picture;

@@ -27,6 +27,7 @@ import {runsOf, words} from './words.mjs';
  * @property {number} main  The experiment with this index shows the answer.
  * @property {number[]} hidden  The lab leaves out these metrics of the main experiment.
  * @property {Change[]} changes
+ * @property {{wanted: string, metric: number, question: string}} [prediction]
  * @property {Run[]} runs  the one that opens, and possibly one beside it
  * @property {string[]} files  that any of its tables runs
  * @property {string[]} charts
@@ -70,6 +71,25 @@ function readLabComment(text) {
       return [key, value];
     }),
   );
+}
+
+/** @type {(text: string, experiment?: Experiment) => Section['prediction']} */
+function readPrediction(text, experiment) {
+  if (!/^<!-- predict\b/m.test(text)) return undefined;
+  const [, wanted, metric, question] =
+    /^<!-- predict (highest|lowest|".+?") (\d+): (.+\?) -->/m.exec(text) ?? [];
+  if (!question) throw new InputError('write: predict highest|lowest|"TEXT" METRIC: QUESTION?');
+  hiddenMetrics(experiment, metric); // It refuses a metric that the table lacks.
+  return {wanted, metric: Number(metric), question};
+}
+
+/** @type {(change: Change, experiments: Experiment[]) => Change} Finds the run of its `from`. */
+function withItsRow(change, experiments) {
+  if (!change.from) return change;
+  const cases = experiments.flatMap((each) => each.cases).filter(({label}) => label === change.from);
+  const run = runsIn([{...experiments[0], cases}]).find(([file]) => file === change.run[0]);
+  if (!run) throw new InputError(`no row "${change.from}" runs ${change.run[0]}`);
+  return {...change, run};
 }
 
 const tableComment = /^<!-- lessons\b(?!.*-->)/;
@@ -198,7 +218,8 @@ function readSection(course, folder, text, from) {
     experiments,
     main,
     hidden: hiddenMetrics(experiments[main], lab.metrics),
-    changes: changes.map((change, i) => ({...change, ...buttons[i]})),
+    changes: changes.map((change, i) => withItsRow({...change, ...buttons[i]}, experiments)),
+    prediction: readPrediction(text, experiments[main]),
     runs: opened.length > 0 ? opened : plainestRuns([experiments[main]]).slice(0, 1),
     files: [...new Set(runsIn(experiments).map(([file]) => file))],
     charts: lab.charts?.split(', ') ?? [],

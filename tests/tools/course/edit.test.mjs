@@ -1,129 +1,123 @@
-// After each change that a lesson suggests, every label of its tables is still true.
-// With FAULTLINE_ALL=1 every change is also simulated, and otherwise a sample.
+// What an edit does to a lesson's table, and what a lesson asks a student to predict.
+// With --quick only a sample of the suggested changes is simulated.
 import assert from 'node:assert/strict';
 import {readFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {test} from 'node:test';
 
+import {runOf, unmetByButtons} from '../../../tools/course/buttons.mjs';
 import {edited} from '../../../tools/course/edit.mjs';
-import {runsIn} from '../../../tools/course/experiment.mjs';
 import {pageOf} from '../../../tools/course/lesson.mjs';
+import {needsSeries} from '../../../tools/course/metrics.mjs';
 import {predictionOf} from '../../../tools/course/prediction.mjs';
+import {simulateAll} from '../../../tools/course/simulate.mjs';
 import {readCourse} from '../../../tools/lab/server/course.mjs';
 import {program, root} from '../lab/lab.mjs';
 
 process.chdir(join(root, 'scenarios'));
 const sections = readCourse().lessons.flatMap((lesson) => lesson.sections);
 const changes = sections.flatMap((section) => section.changes.map((each) => ({section, ...each})));
-const pointerOf = (assignment) => assignment.split('=')[0];
 const editOf = (file, set) => ({[file]: {set, scenario: JSON.parse(readFileSync(file, 'utf8'))}});
-const tokens = (text) =>
-  text.replace(/(?<=\d)[ ,](?=\d|[a-z]{1,2}\b)/gi, '').match(/-?[\d.]*\d\w*|\w{4,}/g) ?? [];
+const tableOf = (id, index = 0) => sections.find((each) => each.id === id).experiments[index];
+const tablesAfter = (change) =>
+  change.section.experiments.map((each) => edited(each, editOf(change.run[0], change.set), change));
+const editedCells = (tables) =>
+  tables.flatMap(({cases}) => cases.flatMap(({cells}) => cells.filter(({base}) => base)));
 
-/** The value that a run gives a setting, as text. */
-function valueIn([file, ...words], pointer) {
-  const own = words.findLast((word) => pointerOf(word) === pointer);
-  if (own) return own.slice(pointer.length + 1);
-  const keys = pointer.split('/').slice(1);
-  const value = keys.reduce((parent, key) => parent?.[key], JSON.parse(readFileSync(file, 'utf8')));
-  return typeof value === 'object' ? '' : String(value ?? '');
-}
-
-test('a label keeps the values that it states, and the change shows in some cell', () => {
-  const untrue = changes.flatMap(({section, run: [file], set}) => {
-    const after = section.experiments.map((each) => edited(each, editOf(file, set)));
-    if (!runsIn(after).some((run) => set.every((each) => run.includes(each)))) {
-      return `${section.id}: ${set} changes nothing`;
+test('a suggested change keeps every row and adds one, unless it is of the workload', () => {
+  for (const change of changes) {
+    const place = `${change.section.id}: ${change.label}`;
+    const tables = tablesAfter(change);
+    assert.ok(editedCells(tables).some(({base}) => String(base) === String(change.run)), place);
+    for (const [e, {cases, heading}] of tables.entries()) {
+      const published = change.section.experiments[e];
+      if (!heading) assert.deepEqual(cases, published.cases, place);
+      else if (cases.length === published.cases.length) {
+        assert.match(heading, /^Every row was run again/, place);
+        assert.ok(change.set.every((each) => each.startsWith('/workloads/')), place);
+      } else {
+        const kept = cases.map(({label, cells}) => ({label, cells: cells.slice(0, published.metrics.length)}));
+        assert.deepEqual(kept.slice(0, -1), published.cases, place);
+        assert.equal(cases.at(-1).label, `Your run: ${change.label}`, place);
+      }
     }
-    return section.experiments.flatMap(({cases, metrics}, e) =>
-      cases.flatMap(({label, cells}, r) =>
-        cells.flatMap(({run}, m) => {
-          const now = after[e].cases[r].cells[m].run;
-          const stated = tokens(`${label} ${metrics[m].replace(/\bp\d+/g, '')}`);
-          const isFalse = (pointer) =>
-            valueIn(run, pointer) !== valueIn(now, pointer) &&
-            (run.some(
-              (word) =>
-                pointerOf(word) === pointer &&
-                cases.length > 1 &&
-                !cases.every((other) => other.cells[m].run?.includes(word)),
-            ) ||
-              tokens(valueIn(run, pointer)).some((each) => stated.includes(each)));
-          return run && set.map(pointerOf).some(isFalse) ? `${section.id}: ${set}: ${label}` : [];
-        }),
-      ),
-    );
-  });
-  assert.deepEqual([...new Set(untrue)], []);
+  }
+});
+
+test('only a workload or a seed that no row varies reruns the table', () => {
+  const rerunsAll = (id, file, set) => {
+    const {cases} = edited(tableOf(id), editOf(file, [set]));
+    return cases.every(({cells}) => cells.some(({base}) => base));
+  };
+  const overlap = ['quorum#r--w--n', 'quorum/overlap.json'];
+  assert.ok(rerunsAll(...overlap, '/workloads/client/sessions=2'));
+  assert.ok(rerunsAll(...overlap, '/seed=7'));
+  assert.ok(!rerunsAll(...overlap, '/services/store/replicas=5'));
+  assert.ok(!rerunsAll(...overlap, '/topology/within/latency=1ms'));
+  const hotKeys = ['sharded#hot-keys-the-celebrity-problem', 'sharded/celebrity.json'];
+  assert.ok(!rerunsAll(...hotKeys, '/workloads/fans/keys/hotspot/operations=0.1'));
+});
+
+test('a column that sets the edited setting gets no value of the edit', () => {
+  const table = tableOf('experiments#parameter-sweeps');
+  const edit = editOf('experiments/store.json', ['/services/store/write_quorum=3']);
+  const {metrics, cases} = edited(table, edit);
+  const filled = metrics.filter((_, m) => cases.at(-1).cells[m].run);
+  assert.deepEqual(filled, ['“stale reads, W = 1” with your change']);
 });
 
 const simulate = (id, file, set) =>
   pageOf({program, files: [file], name: id.replace('#', '/'), set, jobs: 2, needsTable: true});
 
-test('a varied setting adds a row, which equals the row that has those settings', async () => {
-  for (const set of ['/services/store/read_quorum=2', 'R=2']) {
+test('"Your run" equals the row that has its settings', async () => {
+  for (const set of ['/services/store/write_quorum=2', 'W=2']) {
     const {page} = await simulate('quorum#r--w--n', 'quorum/overlap.json', [set]);
     const {rows} = page.blocks.find((block) => block.rows);
-    assert.match(rows.at(-1)[0], /^R=1, W=1.*, but read_quorum=2$/);
+    assert.match(rows.at(-1)[0], /^Your run: .*2/);
     assert.deepEqual(
       rows.at(-1).slice(1),
-      rows.find(([label]) => /^R=2, W=1/.test(label)).slice(1),
+      rows.find(([label]) => /^R=1, W=2/.test(label)).slice(1),
     );
     assert.doesNotMatch(rows.flat().join(), /->/);
   }
 });
 
-test('another seed changes all rows, although a label has the number of the old one', () => {
-  const [table] = sections.find(({id}) => id === 'cache#write-through-vs-write-back').experiments;
-  const {cases} = edited(table, editOf('cache/write-back.json', ['/seed=7']));
-  assert.equal(cases.length, table.cases.length);
-  assert.ok(runsIn([{cases}]).every((run) => run.includes('/seed=7')));
-});
-
-test('suggested changes run', async () => {
-  const step = process.env.FAULTLINE_ALL ? 1 : 60;
-  for (const {section, run, set} of changes.filter((_, i) => i % step === 1 % step)) {
-    const {page} = await simulate(section.id, run[0], set);
-    assert.match(page.answer, /^With /, section.id);
-    assert.ok(
-      page.blocks.some(({chart}) => chart?.panels.flat().length > 0),
-      section.id,
-    );
-  }
-});
-
-test('each change starts from a row, and from the one that the terminal chooses', () => {
-  const astray = changes.filter(({section: {experiments}, run, set}) => {
-    const tables = (opened) => experiments.map((each) => edited(each, editOf(run[0], set), opened));
-    const isRow = runsIn(experiments).some((each) => String(each) === String(run));
-    return !isRow || JSON.stringify(tables(run)) !== JSON.stringify(tables());
+test("a button's first expectation is about a value that its press shows", () => {
+  const unseen = changes.filter((change) => {
+    const [first] = change.expected;
+    return first && !editedCells(tablesAfter(change)).some(({template}) => template === first.template);
   });
-  assert.deepEqual(astray.map(({section, label}) => `${section.id}: ${label}`), []);
+  assert.deepEqual(unseen.map(({section, label}) => `${section.id}: ${label}`), []);
 });
 
-test('most lessons have a prediction, with a right and a wrong choice', () => {
-  const all = sections.flatMap(({experiments, main}) => predictionOf(experiments[main]) ?? []);
-  assert.ok(all.length > 0.8 * sections.length);
+const step = process.argv.includes('--quick') ? 30 : 1;
+for (const change of changes.filter((_, i) => i % step === 1 % step)) {
+  const {section, label, expected} = change;
+  test(`"${label}" runs in ${section.id}, and gives what its note promises`, async () => {
+    const withFolder = expected.some(({template}) => needsSeries(template));
+    const outcomes = await simulateAll(program, [{run: runOf(change), withFolder}], 1);
+    assert.deepEqual(unmetByButtons({...section, changes: [change]}, outcomes), []);
+  });
+}
+
+test('most lessons ask a whole question, which has a right and a wrong answer', () => {
+  const all = sections.flatMap((section) => predictionOf(section) ?? []);
+  assert.ok(all.length > 0.9 * sections.length);
   for (const {question, choices, right} of all) {
-    assert.ok(right.length > 0 && right.every((each) => choices.includes(each)), question);
-    assert.ok(right.length < choices.length, question);
+    assert.match(question, /^[A-Z][^“]{20,}\?$/);
+    assert.ok(right.length > 0 && right.length < choices.length, question);
   }
 });
 
-test('nothing is asked about noise, or about which load is the highest', () => {
-  const ask = (setting, ...texts) =>
-    predictionOf({
-      metrics: ['p99'],
-      cases: texts.map((text, i) => ({
-        label: `case ${i}`,
-        cells: [{run: ['a.json', '--set', `${setting}=${i}`], text}],
-      })),
-    });
-  assert.equal(ask('/services/db/acks', '10.0 ms', '10.6 ms'), null);
-  assert.equal(ask('--seed', '10 ms', '20 ms'), null);
-  assert.equal(ask('/workloads/w/arrivals/poisson', '10 ms', '20 ms', '80 ms'), null);
-  assert.deepEqual(ask('/workloads/w/arrivals/poisson', '10 ms', '80 ms', '20 ms').right, ['case 1']);
-  const {question, right} = ask('/services/db/acks', '10 ms', '20 ms');
-  assert.equal(question, 'In which of these cases will “p99” be the highest?');
-  assert.deepEqual(right, ['case 1']);
+test('answers within noise of the best are right', () => {
+  const right = (wanted, ...texts) => {
+    const cases = texts.map((text, i) => ({label: i, cells: [{run: ['a.json'], text}]}));
+    return predictionOf({experiments: [{cases}], main: 0, prediction: {metric: 1, wanted}}).right;
+  };
+  assert.deepEqual(right('lowest', '10.6 ms', '10.0 ms', '12 ms', 'never'), [0, 1]);
+  assert.deepEqual(right('lowest', '50.0 %', '47.8 %', '60 %'), [0, 1]);
+  assert.deepEqual(right('highest', '100 %', '99.5 %', '96 %'), [0, 1]);
+  assert.deepEqual(right('lowest', '0 %', '0.5 %'), [0]);
+  assert.deepEqual(right('highest', '7', '10', '0'), [0, 1]);
+  assert.deepEqual(right('"violated"', 'not violated', 'violated'), [1]);
 });

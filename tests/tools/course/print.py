@@ -71,7 +71,7 @@ class Lesson(ProgramCase):
 
     def test_set_changes_the_named_file_and_its_report(self) -> None:
         text = self.output("run a.json --lesson --set /topology/within/latency=15ms --out o --open")
-        self.assertRegex(text, "a +10 ms\n +b +10 ms\n +a, but \\S+latency=15ms +30 ms\n")
+        self.assertRegex(text, "a +10 ms\n +b +10 ms\n +Your run: .*15 ms +30 ms\n")
         self.assertNotIn("round trip", text)
         self.assertTrue(text.endswith("report o/report.html\n"), text)
         result = json.loads((self.folder / "o/result.json").read_text())
@@ -106,7 +106,7 @@ class Shipped(ProgramCase):
 
     def test_a_load_that_the_rows_vary_adds_a_row(self) -> None:
         text = output("run", "scalability/one-server", "load=100/s")
-        self.assertRegex(text, r"(?m)^  \S+, but \S+=100/s ")
+        self.assertRegex(text, r"(?m)^  Your run: .*100.*/s ")
         self.assertNotIn("->", text)
 
     def test_the_report_keeps_its_lesson_until_another_run_replaces_it(self) -> None:

@@ -13,7 +13,7 @@ import {findingsFor, systemsOf} from '../../../tools/lab/page/lesson/systems.mjs
 import {withAssignments} from '../../../tools/lab/page/panels/edits.mjs';
 import {readCourse} from '../../../tools/lab/server/course.mjs';
 import {assertFits} from './clipping.mjs';
-import {closeBrowser, openPage, program, root, startLab, stateOf} from './lab.mjs';
+import {closeBrowser, openPage, program, root, startLab, stateOf, withState} from './lab.mjs';
 
 const course = readCourse();
 const sections = course.lessons.flatMap((lesson) => lesson.sections);
@@ -125,9 +125,11 @@ describe('in the browser', () => {
 
   it('a lesson asks for a prediction, remembers it, and opens on its chart', async () => {
     assert.equal(await page.locator('.cases').count(), 0);
+    await page.getByText('With three replicas, which quorums never return a stale read?').waitFor();
     await click(cases[1].label);
     assert.match(await page.locator('.prediction [role=status]').innerText(), /^Not quite/);
-    assert.equal(await page.locator('.prediction .good').innerText(), cases[0].label);
+    const overlapping = cases.slice(3).map(({label}) => label);
+    assert.deepEqual(await page.locator('.prediction .good').allInnerTexts(), overlapping);
     await click('Run it');
     await done();
     await page.locator('.lesson-figure text', {hasText: printed(0)[0]}).waitFor();
@@ -145,7 +147,7 @@ describe('in the browser', () => {
     assert.deepEqual(await row(cases[0].label), printed(0));
     await click(/Read from two and write to two/);
     await done();
-    assert.deepEqual(await row(', but '), printed(3));
+    assert.deepEqual(await row('Your run'), printed(3));
   });
 
   it('a reload keeps the entry, the change, the playhead and the chart', async () => {
@@ -156,7 +158,7 @@ describe('in the browser', () => {
     await page.reload();
     await done();
     await page.locator('[aria-label="Diverged keys over time"] .mark-line path').first().waitFor();
-    assert.deepEqual(await row(', but '), printed(3));
+    assert.deepEqual(await row('Your run'), printed(3));
     assert.equal(await time.inputValue(), '17');
   });
 
@@ -200,28 +202,23 @@ describe('in the browser', () => {
   it('a seventh shard takes 1/7 of some 3,000 values of 10 kB at 2 MB/s', async () => {
     await visit('sharded#consistent-hashing');
     await click('Add a shard');
-    await page.locator('.cases tr', {hasText: /consistent hashing, but .*copies=7/}).waitFor();
+    await page.locator('.cases tr', {hasText: 'Your run'}).waitFor();
     await done();
-    const seconds = parseFloat((await row(', but '))[1]);
+    const seconds = parseFloat((await row('Your run'))[1]);
     assert.ok(seconds > 1.5 && seconds < 3.25, `${seconds} s`);
     await click('Undo');
   });
 
   it("after a suggested change, the lab's table is the terminal's", async () => {
     const all = sections.flatMap((section) => section.changes.map((change) => ({section, change})));
-    const step = process.env.FAULTLINE_ALL ? 1 : 40;
-    const drawn = all.filter(
-      ({change}, i) => i % step === 7 % step || /^Hedge to a/.test(change.label),
-    );
+    const drawn = all.filter(({change}, i) => i % 40 === 7 || /^Hedge to a/.test(change.label));
     for (const {section, change: {label, run, set}} of drawn) {
       await page.goto(`${lab.url}#${new URLSearchParams({open: section.id})}`);
       await page.getByRole('heading', {name: section.title, exact: true, level: 1}).waitFor();
       await page.locator('.suggestion', {has: page.getByText(label, {exact: true})}).click();
       await page.locator('.suggestion[aria-pressed=true]').waitFor();
       await done();
-      const shown = await page.locator('.cases tbody tr').evaluateAll((rows) =>
-        rows.map((tr) => [...tr.querySelectorAll('th button, td b')].map((each) => each.textContent)),
-      );
+      const shown = await shownRows();
       // Two lanes share all but their services.
       const isShared = String(section.runs[0]) === String(run) && !/^\/services/.test(set[0]);
       const files = (isShared ? section.runs : [run]).map(([file]) => join(root, 'scenarios', file));
@@ -232,24 +229,86 @@ describe('in the browser', () => {
         .filter(({chart}) => chart)
         .flatMap(({rows}, i) => (section.experiments[i].byColumn ? turned(rows) : rows))
         .map((cells) => cells.map((text) => text.replace(/.* -> /, '')));
-      assert.ok(shown.some(([its]) => /\(edited|, but /.test(its)), `${section.id}: ${label}`);
+      assert.match(await page.locator('.cases caption').innerText(), /^(Your run|Every row)/);
       for (const [its, ...values] of shown.filter(([text]) => !text.includes('one trial'))) {
         const isSame = ([first, ...texts]) =>
-          first === its.replace(' (edited)', '') && values.every((each) => texts.includes(each));
+          first === its && values.every((each) => texts.includes(each));
         assert.ok(lines.some(isSame), `${section.id}: ${label}: ${its}: ${values}\n${lines.join('\n')}`);
       }
     }
   });
 
   it('a click on an edited row keeps the edit, and asks nothing', async () => {
-    await visit('replication#lag-under-write-load');
-    await click('Apply with two threads');
+    await visit('quorum#r--w--n');
+    await (await stateOf(page)).evaluate((its) => its.edit(['workloads', 'client', 'sessions'], 2));
     await done();
+    assert.match(await page.locator('.cases caption').innerText(), /^Every row was run again/);
+    assert.equal(await page.locator('.cases tbody tr').count(), cases.length);
     const table = await page.locator('.cases td').allTextContents();
     await page.locator('.cases tbody tr').nth(1).click();
     await page.locator('.cases tbody tr').nth(1).getByText('below').waitFor();
     await done();
     assert.deepEqual(await page.locator('.cases td').allTextContents(), table);
+    await withState(page, (its) => its.show(its.file.value.text));
+  });
+
+  const shownRows = () =>
+    page.locator('.cases tbody tr').evaluateAll((rows) =>
+      rows.map((tr) => [...tr.querySelectorAll('th button, td b')].map((each) => each.textContent)),
+    );
+  /** Checks that `edit` keeps the published rows and adds one, which it returns. */
+  async function yourRunAfter(edit) {
+    const published = await shownRows();
+    await edit();
+    await page.locator('.cases tr', {hasText: 'Your run'}).getByText('below').waitFor();
+    await done();
+    const rows = await shownRows();
+    assert.deepEqual(rows.slice(0, -1), published);
+    assert.equal(await page.locator('.cases').getByText('below').count(), 1);
+    return rows.at(-1);
+  }
+
+  it('R + W > N with 5 replicas has no false row', async () => {
+    await visit('quorum#r--w--n');
+    const state = await stateOf(page);
+    const [label, stale] = await yourRunAfter(() =>
+      state.evaluate((its) =>
+        its.editAll([[['topology', 'regions', 'rack'], 5], [['services', 'store', 'replicas'], 5]]),
+      ),
+    );
+    assert.match(label, /^Your run: .*(5 replicas|replicas\W+5)/);
+    assert.ok(parseFloat(stale) > parseFloat(printed(0)[0]), stale);
+    await click('Undo');
+  });
+
+  it('"Keep more traffic local" gives 15 ms with one local server', async () => {
+    await visit('load_balancer#global-load-balancing');
+    await click('Experiment 2');
+    await page.getByRole('columnheader', {name: 'sent to Ireland'}).waitFor();
+    await done();
+    const [label, , latency] = await yourRunAfter(() => click('Keep more traffic local'));
+    assert.deepEqual([label, latency], ['Your run: Keep more traffic local', '15 ms']);
+    assert.match(await page.locator('.cases caption').innerText(), /local servers up: 1/);
+  });
+
+  it("MongoDB's w: 3 has its own name and picture", async () => {
+    await visit('partitions#mongodb-which-write-concern-survives');
+    const [label, lost] = await yourRunAfter(() => click(/w: 3/));
+    assert.deepEqual([label, lost], ['Your run: Raise to w: 3', '0']);
+    await page.locator('.row-label', {hasText: label}).waitFor();
+    assert.deepEqual(await page.locator('.canvas .name').allTextContents(), [label, 'w2']);
+    await page.locator('.suggestion[aria-pressed=true]').click();
+    await page.locator('.mechanism').waitFor();
+  });
+
+  it('"Add a shard" gives the hot key nine shards', async () => {
+    await visit('sharded#hot-keys-the-celebrity-problem');
+    const [label, availability] = await yourRunAfter(() => click('Add a shard'));
+    assert.match(label, /^Your run: .*(shard|copies)/);
+    assert.ok(parseFloat(availability) < 80, availability);
+    const state = await stateOf(page);
+    assert.equal(await state.evaluate((its) => its.run.value.architecture.services['eight-shards'].groups), 9);
+    await click('Undo');
   });
 
   it('the table, the chart and the diagram follow the chosen experiment', async () => {
@@ -295,7 +354,7 @@ describe('in the browser', () => {
     await weeks.getByText('✓ Merkle trees').waitFor();
     await weeks.getByText('✗ R + W > N').waitFor();
     await weeks.getByRole('button', {name: 'Predict R + W > N again'}).click();
-    await page.locator('.prediction').getByRole('button', {name: cases[0].label}).click();
+    await page.locator('.prediction').getByRole('button', {name: cases[3].label}).click();
     await page.locator('.prediction').getByRole('button', {name: 'Back'}).click();
     await weeks.getByText('✓ R + W > N').waitFor();
   });
@@ -383,7 +442,7 @@ describe('in the browser', () => {
     assert.deepEqual((await drawn()).slice(1), ['back', 'back-store']);
     await page.reload();
     await done();
-    assert.match((await labels()).join(), /^1 s, but \w+=50$/);
+    assert.deepEqual(await labels(), ['Your run: Allow only 50 dirty entries']);
   });
 
   for (const open of ['api_gateway#request-aggregation', 'dns#recursive-resolvers', 'dns#negative-caching']) {

@@ -1,7 +1,6 @@
 // The top of a lesson's screen: its question, and its table with the values of the current run.
 import {html} from 'htm/preact';
 
-import {editText} from '../../../course/edit.mjs';
 import {plainestRuns} from '../../../course/experiment.mjs';
 import {subjectOf} from '../../../course/metrics.mjs';
 import {Metrics, showAnomaly} from '../screen/metrics.mjs';
@@ -35,7 +34,7 @@ export function legendOf(lane) {
   };
   const uses = rows().flatMap(({label, cells}, row) =>
     cells
-      .flatMap(({run, template = ''}) => (laneOf(run) === lane ? subjectOf({template}) : []))
+      .flatMap((cell) => (laneOf(cell) === lane ? subjectOf({template: '', ...cell}) : []))
       .flatMap((name) => ['', ...related(name)])
       .map((name) => ({name, label, color: colorOf(row)})),
   );
@@ -62,13 +61,11 @@ function Value({section, cell, row, max}) {
   </div></td>`;
 }
 
-/** An added row has the edit in its label. Any other row that an edit reaches is marked. */
+/** An edited row says so if the lab runs only one of its trials. */
 export const rows = () =>
   table.value.cases.map(({label, cells}) => {
-    const changed = cells.filter(({base}) => base);
-    const mark = changed.some(hasTrials) ? ' (edited, one trial)' : ' (edited)';
-    const isMarked = changed.some((cell) => cell.text || hasTrials(cell));
-    return {label: isMarked ? label + mark : label, cells};
+    const isPartial = cells.some((cell) => cell.base && hasTrials(cell));
+    return {label: isPartial ? `${label} (one trial)` : label, cells};
   });
 
 /** What the table calls the row that a diagram shows alone. @param {{indexes: number[]}} props */
@@ -80,17 +77,18 @@ export function RowLabel({indexes}) {
 
 /** @param {{section: Section}} props */
 function Cases({section}) {
-  const {corner, metrics, cases} = table.value;
+  const {corner, heading, metrics, cases} = table.value;
   const maxima = metrics.map((_, m) => {
     const values = cases.map(({cells}) => valueOf(cells[m]));
     return Math.max(...values.flatMap((each) => [numberIn(each), /%/.test(each) ? 100 : 0]));
   });
   const first = isRecorded.value ? html`<b class="chip recorded">recorded</b>` : corner;
   return html`<div class="cases"><table>
+    ${heading && html`<caption>${heading}</caption>`}
     <thead><tr>${[first, ...metrics].map((name) => html`<th>${name}</th>`)}</tr></thead>
     <tbody>${rows().map(({label, cells}, row) => {
-      const cell = cells.find(({run}) => laneOf(run) >= 0) ?? cells.filter(({run}) => run)[0];
-      const lane = laneOf(cell.run);
+      const cell = cells.find((each) => laneOf(each) >= 0) ?? cells.filter(({run}) => run)[0];
+      const lane = laneOf(cell);
       return html`<tr style=${{'--case': colorOf(row)}} onClick=${() => showCell(section, cell, row)}>
         <th><button title=${lane >= 0 ? 'Show it below' : 'Run it below'}>${label}</button>
           ${panes.value[lane]?.rows.includes(row) && html`<span class="chip">below</span>`}</th>
@@ -104,7 +102,7 @@ function Cases({section}) {
 function answerOf({answer}) {
   const note = isFocused.value && appliedChange.value?.note;
   if (note) return withCode(note.replace(/^./, (first) => first.toUpperCase()));
-  return assignments.value.length > 0 ? `With ${editText(assignments.value)}.` : answer;
+  return assignments.value.length === 0 && answer;
 }
 
 /** @param {{section: Section}} props */

@@ -7,7 +7,7 @@ import {openScenario} from '../setups.mjs';
 import {openFile} from '../state.mjs';
 import {allSections, course} from './entry.mjs';
 import {withCode} from './notes.mjs';
-import {asked, predictionIn, progress, study} from './prediction.mjs';
+import {asked, progress, study} from './prediction.mjs';
 
 /** @typedef {import('./entry.mjs').Section} Section */
 
@@ -42,7 +42,7 @@ function step(entry) {
   const outcome = progress.value.done?.[entry.id];
   return html`<li class=${outcome}>
     <button onClick=${() => openEntry(entry)}>${section ? titleOf(section) : entry.label}</button>
-    ${outcome && section && predictionIn(section) &&
+    ${outcome && section?.prediction &&
     html`<button aria-label="Predict ${section.title} again"
       onClick=${() => (asked.value = section)}>↻</button>`}
   </li>`;

@@ -9,7 +9,7 @@ import {anomalyKind, mechanismView} from '../mechanisms/index.mjs';
 import {withAssignments} from '../panels/edits.mjs';
 import * as state from '../state.mjs';
 import {systemsOf} from './systems.mjs';
-import {chosenExperiment, laneOf, table, withOverrides} from './table.mjs';
+import {chosenExperiment, chosenRows, isEdited, laneOf, table, withOverrides} from './table.mjs';
 
 /**
  * @typedef {import('../../../course/sections.mjs').Section} Section
@@ -49,8 +49,7 @@ export function placeOf(file, name = '') {
   return found && {id: found.id, runs: opening.includes(found) ? found.runs : [[file]]};
 }
 
-/** The chosen rows, the latest last: each by its index, or by the name of a part of its system. */
-export const chosenRows = signal(/** @type {(number | string)[]} */ ([]));
+export {chosenRows};
 /** @param {number | string} row */
 const chooseRow = (row) =>
   (chosenRows.value = [...chosenRows.peek().filter((each) => each !== row), row]);
@@ -68,7 +67,7 @@ export function rowsIn(lane) {
   const {cases} = table.value;
   return systemsOf(cases, runs[lane][0], architecture).flatMap((system, index) => {
     const {label, cells} = cases[index];
-    if (!cells.some((cell) => laneOf(cell.run) === lane)) return [];
+    if (!cells.some((cell) => laneOf(cell) === lane)) return [];
     return {...system, index, label, hidden: system.hidden.filter(isOriginal)};
   });
 }
@@ -126,7 +125,7 @@ export const openSection = (section, runs = section.runs, prepare = undefined, d
  */
 export async function showCell(section, cell, row) {
   const {run = [], base} = cell;
-  if (laneOf(run) < 0) {
+  if (laneOf(cell) < 0) {
     const [index, set] = [chosenExperiment.value, base ? state.assignments.value : []];
     const isSuggested = !state.hasOwnEdits.value;
     const prepare = () => {
@@ -138,8 +137,8 @@ export async function showCell(section, cell, row) {
     const losesNothing = withAssignments(state.file.value?.text ?? '', set) === state.text.value;
     await openSection(section, [base ?? run], prepare, losesNothing);
   }
-  const [subject, lane] = [subjectOf({template: cell.template ?? ''}), Math.max(laneOf(run), 0)];
-  if (!base && laneOf(run) < 0) return; // the user kept their edits
+  const [subject, lane] = [subjectOf({template: cell.template ?? ''}), Math.max(laneOf(cell), 0)];
+  if (!base && laneOf(cell) < 0) return; // the user kept their edits
   chooseRow(row);
   const {workloads, services} = state.scenario.value;
   const name = workloads?.[subject]?.target ?? subject;
@@ -162,4 +161,7 @@ export async function toggleChange(section, change) {
     state.setText(withAssignments(state.file.value?.text ?? '', set));
     state.suggestedText.value = state.text.value;
   });
+  const [{cases}, row] = [table.value, table.value.cases.findIndex(isEdited)];
+  const cell = cases[row]?.cells.find((each) => laneOf(each) === 0);
+  if (cell && row > 0) await showCell(section, cell, row);
 }

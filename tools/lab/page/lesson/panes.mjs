@@ -1,12 +1,13 @@
 // Which rows of a lesson's table are on the stage, and how much room they leave for its chart.
-import {computed, signal} from '@preact/signals';
+import {computed, effect, signal} from '@preact/signals';
 
 import {fitsIn} from '../../../report/architecture/live.mjs';
 import {palette} from '../../../report/theme.mjs';
 import {same} from '../editor/text.mjs';
 import {mechanismView} from '../mechanisms/index.mjs';
-import {lanes, variants} from '../state.mjs';
-import {chosenRows, rowsIn} from './entry.mjs';
+import {lanes, openings, variants} from '../state.mjs';
+import {rowsIn} from './entry.mjs';
+import {chosenRows, isEdited, table} from './table.mjs';
 
 /**
  * @typedef {import('../../../report/architecture/live.mjs').Excerpt & {rows: number[]}} Pane
@@ -37,6 +38,22 @@ function paneOf({slot}) {
 
 /** By lane. */
 export const panes = computed(() => lanes.map(paneOf));
+
+/** The system of "Your run" has no stale read or lost write for a space-time diagram to show. */
+const lacksAnomaly = computed(() => {
+  const {services, workloads} = lanes[0].finished.value?.result ?? {};
+  if (!services || !table.value.cases.some(isEdited)) return false;
+  return Object.entries({...services, ...workloads})
+    .filter(([name]) => !panes.value[0].hidden.includes(name))
+    .every(([, {phases}]) => !phases.all.lost_writes && !phases.all.stale_reads);
+});
+// The view would fall back on another row's anomaly, so it gives way to the architecture.
+effect(() => {
+  if (!lacksAnomaly.value || mechanismView.peek() !== 'spacetime') return undefined;
+  const opening = openings.peek();
+  mechanismView.value = null;
+  return () => opening === openings.peek() && (mechanismView.value ??= 'spacetime');
+});
 
 /** The student has asked for the chart, although the system is too wide to stand beside it. */
 export const wantsFigure = signal(false);

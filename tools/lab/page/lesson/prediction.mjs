@@ -30,14 +30,10 @@ function update(change) {
 export const asked = signal(/** @type {Section | null} */ (null));
 addEventListener('popstate', () => (asked.value = null));
 
-/** @param {Section} section */
-export const predictionIn = ({experiments, main}) =>
-  experiments[main] ? predictionOf(experiments[main]) : null;
-
 /** Opens a lesson, and asks for a prediction before the first time. @param {Section} section */
 export function study(section) {
   const {asksFirst, done} = progress.value;
-  if (asksFirst && !done?.[section.id] && predictionIn(section)) asked.value = section;
+  if (asksFirst && !done?.[section.id] && section.prediction) asked.value = section;
   else openSection(section);
 }
 
@@ -70,7 +66,7 @@ export const PredictionSwitch = () => html`<label class="asks-first">
 /** @param {{section: Section}} props */
 export function Prediction({section}) {
   const guess = useSignal('');
-  const {question = '', choices = [], right = [], result} = predictionIn(section) ?? {};
+  const {question = '', choices = [], right = [], result} = predictionOf(section) ?? {};
   const record = (/** @type {Progress['done'][string]} */ outcome) =>
     update(({done}) => ({done: {...done, [section.id]: outcome}}));
   const choose = (/** @type {string} */ choice) => {

@@ -9,7 +9,7 @@ import {fillTemplate} from '../../../course/metrics.mjs';
 import {parse} from '../editor/text.mjs';
 import {Lane} from '../lane.mjs';
 import {withAssignments} from '../panels/edits.mjs';
-import {assignments, comparison, lanes, lesson, variants} from '../state.mjs';
+import {appliedChange, assignments, comparison, lanes, lesson, variants} from '../state.mjs';
 import {isOfDesign} from '../variants.mjs';
 
 /**
@@ -22,6 +22,16 @@ export const withOverrides = (text, run) => withAssignments(text, assignmentsOf(
 
 /** It is an index into the section's experiments. */
 export const chosenExperiment = signal(0);
+
+/** The chosen rows, the latest last: each by its index, or by the name of a part of its system. */
+export const chosenRows = signal(/** @type {(number | string)[]} */ ([]));
+
+/** It is the label of the published row that the user chose last. */
+const chosenLabel = computed(() => {
+  const experiment = lesson.value?.section.experiments[chosenExperiment.value];
+  const cases = experiment ? simulatedPart(experiment).cases : [];
+  return chosenRows.value.flatMap((row) => cases[Number(row)]?.label ?? []).at(-1);
+});
 
 const edit = computed(() => {
   const {runs = [], texts = {}} = lesson.value ?? {};
@@ -36,22 +46,26 @@ const edit = computed(() => {
 export const table = computed(() => {
   const {section, runs} = lesson.value ?? {};
   const experiment = section?.experiments[chosenExperiment.value];
-  if (!experiment) return {corner: '', metrics: [], cases: [], byColumn: false};
+  if (!experiment) return {corner: '', heading: '', metrics: [], cases: [], byColumn: false};
   const hidden = chosenExperiment.value === section.main ? section.hidden : [];
-  return simulatedPart(edited(experiment, edit.value, runs?.[0]), hidden);
+  const origin = appliedChange.value ?? {run: runs?.[0], from: chosenLabel.value};
+  return simulatedPart(edited(experiment, edit.value, origin), hidden);
 });
+
+/** @type {(row: {cells: Cell[]}) => boolean} */
+export const isEdited = ({cells}) => cells.some(({base}) => base);
 
 /** An edit of a scenario that is in no row needs the general metrics, and so does CP beside AP. */
 export const fitsTable = computed(() => {
-  const cells = table.value.cases.flatMap((each) => each.cells);
   if ('store' in (comparison.value ?? {})) return false;
-  return assignments.value.length > 0 ? cells.some(({base}) => base) : cells.length > 0;
+  return table.value.cases.some((row) => assignments.value.length === 0 || isEdited(row));
 });
 
-/** The lane that simulates a run of the table, or -1. @param {Run | undefined} run */
-export function laneOf(run = []) {
-  const staged = lesson.value?.runs.map((each) => keyOf(editedRun(each, edit.value))) ?? [];
-  const lane = staged.indexOf(keyOf(run));
+/** The lane that simulates a cell, or -1. An edited lane has no published cell. @param {Cell} cell */
+export function laneOf({run = [], base}) {
+  const lane = (lesson.value?.runs ?? []).findIndex(
+    (own) => keyOf(editedRun(own, edit.value)) === keyOf(run) && !base === !edit.value[own[0]],
+  );
   const compared = comparison.value ?? {};
   return 'store' in compared || (lane === 1 && !('labels' in compared)) ? -1 : lane;
 }
@@ -65,7 +79,7 @@ export const awaited = computed(
   () =>
     (fitsTable.value ? table.value.cases : [])
       .flatMap(({cells}) => cells)
-      .find(({base, run = []}) => base && laneOf(run) < 0 && !others.value[keyOf(run)])?.run,
+      .find((cell) => cell.base && laneOf(cell) < 0 && !others.value[keyOf(cell.run ?? [])])?.run,
 );
 
 effect(() => {
@@ -94,8 +108,8 @@ export const hasTrials = ({run = []}) => run.some((word) => word.startsWith('--t
 /** It is as the lesson prints it, unless the cell is edited or on the stage. @param {Cell} cell */
 export function valueOf(cell) {
   const {run, base, template = '', text} = cell;
-  if (!run || (!base && (laneOf(run) < 0 || isRecorded.value || hasTrials(cell)))) return text;
-  const lane = lanes[laneOf(run)] ?? others.value[keyOf(run)];
+  if (!run || (!base && (laneOf(cell) < 0 || isRecorded.value || hasTrials(cell)))) return text;
+  const lane = lanes[laneOf(cell)] ?? others.value[keyOf(run)];
   if (lane?.failed) return 'no value';
   if (!lane?.finished.value || lane.running.value) return base ? '…' : text;
   try {
