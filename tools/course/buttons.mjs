@@ -3,7 +3,8 @@ import {at, InputError} from './errors.mjs';
 import {keyOf, simulatedPart} from './experiment.mjs';
 import {fillTemplate} from './metrics.mjs';
 
-/** @typedef {{label: string, from?: string, expected: {template: string, wanted: string}[]}} Button */
+/** @typedef {{template: string, wanted: string}} Expectation */
+/** @typedef {{label: string, from?: string, expected: Expectation[]}} Button */
 
 /** @type {(section: string, count: number) => Button[]} None if the section has no comment. */
 export function readButtons(section, count) {

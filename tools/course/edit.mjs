@@ -139,8 +139,8 @@ export function edited(experiment, edit, {label, from, run: opened} = {}) {
   const name = label ?? (labelOf(set, scenario) || 'the same settings');
 
   /** @type {(cell: Cell) => Cell} */
-  const changed = (cell) =>
-    cell.run && edit[cell.run[0]] ? {...cell, base: cell.run, run: editedRun(cell.run, edit)} : cell;
+  const changed = ({run, ...cell}) =>
+    run && edit[run[0]] ? {...cell, base: run, run: editedRun(run, edit)} : {...cell, run};
   const isVaried =
     differ(rows.flatMap(({contacts}) => contacts.map((c) => c && [c.values, c.overrides]))) ||
     metrics.some((_, m) => differ(rows.map(({contacts}) => contacts[m])));
@@ -150,7 +150,7 @@ export function edited(experiment, edit, {label, from, run: opened} = {}) {
     return {...experiment, plot: undefined, heading: `Every row was run again: ${name}.`, cases: all};
   }
 
-  // If columns differ in the edited setting, none of their headings fits, so the value gets its own.
+  // If columns differ in the edited setting, no heading of theirs fits, so one is added.
   const kinds = start.cells.map(({template}) => template?.replace(/ of [^,:}]+/g, ''));
   const isSetByColumn = (/** @type {number} */ m) =>
     differ(start.contacts.map((c, other) => kinds[other] === kinds[m] && c?.overrides));

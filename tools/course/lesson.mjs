@@ -150,7 +150,7 @@ export async function pageOf(request) {
     .find((word) => forbiddenOption.test(word));
   if (option) throw new InputError(`${path}: a table cannot use ${option} (remove it)`);
   const edit = await editOf(request, section.experiments);
-  const button = section.changes.find((each) => String(each.set) === String(set) && edit[each.run[0]]);
+  const button = section.changes.find((each) => `${each.set}` === `${set}` && edit[each.run[0]]);
   const planned = section.experiments.map((each) => edited(each, edit, button));
   const isIgnored = set.length > 0 && runsIn(section.experiments).every(([file]) => !edit[file]);
   const experiments = await simulated(request, planned);
@@ -174,8 +174,9 @@ export async function pageOf(request) {
     const chart = chartOf(experiment, section);
     if (!isAsStored) chart.title = `${question} ${change}`.trim();
     const from = section.experiments[i - 1]?.to ?? section.from;
-    const heading = experiment.heading ? [{text: experiment.heading}] : [];
-    return [...prose(from, section.experiments[i].from), ...heading, {rows: rowsOf(experiment), chart}];
+    const {heading: text} = experiment;
+    const above = text ? [{text}] : prose(from, section.experiments[i].from);
+    return [...above, {rows: rowsOf(experiment), chart}];
   });
   const blocks = [
     ...(isDesign && !name && isAsStored ? introductionOf(lines) : []),

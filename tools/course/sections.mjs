@@ -86,7 +86,7 @@ function readPrediction(text, experiment) {
 /** @type {(change: Change, experiments: Experiment[]) => Change} Finds the run of its `from`. */
 function withItsRow(change, experiments) {
   if (!change.from) return change;
-  const cases = experiments.flatMap((each) => each.cases).filter(({label}) => label === change.from);
+  const cases = experiments.flatMap((each) => each.cases.filter((c) => c.label === change.from));
   const run = runsIn([{...experiments[0], cases}]).find(([file]) => file === change.run[0]);
   if (!run) throw new InputError(`no row "${change.from}" runs ${change.run[0]}`);
   return {...change, run};

@@ -36,7 +36,8 @@ test('a suggested change keeps every row and adds one, unless it is of the workl
         assert.match(heading, /^Every row was run again/, place);
         assert.ok(change.set.every((each) => each.startsWith('/workloads/')), place);
       } else {
-        const kept = cases.map(({label, cells}) => ({label, cells: cells.slice(0, published.metrics.length)}));
+        const width = published.metrics.length;
+        const kept = cases.map(({label, cells}) => ({label, cells: cells.slice(0, width)}));
         assert.deepEqual(kept.slice(0, -1), published.cases, place);
         assert.equal(cases.at(-1).label, `Your run: ${change.label}`, place);
       }
@@ -85,7 +86,8 @@ test('"Your run" equals the row that has its settings', async () => {
 test("a button's first expectation is about a value that its press shows", () => {
   const unseen = changes.filter((change) => {
     const [first] = change.expected;
-    return first && !editedCells(tablesAfter(change)).some(({template}) => template === first.template);
+    const cells = editedCells(tablesAfter(change));
+    return first && !cells.some(({template}) => template === first.template);
   });
   assert.deepEqual(unseen.map(({section, label}) => `${section.id}: ${label}`), []);
 });

@@ -229,7 +229,7 @@ describe('in the browser', () => {
         .filter(({chart}) => chart)
         .flatMap(({rows}, i) => (section.experiments[i].byColumn ? turned(rows) : rows))
         .map((cells) => cells.map((text) => text.replace(/.* -> /, '')));
-      assert.match(await page.locator('.cases caption').innerText(), /^(Your run|Every row)/);
+      assert.match(await page.locator('.board').innerText(), /Your run starts|Every row was/);
       for (const [its, ...values] of shown.filter(([text]) => !text.includes('one trial'))) {
         const isSame = ([first, ...texts]) =>
           first === its && values.every((each) => texts.includes(each));
@@ -288,7 +288,7 @@ describe('in the browser', () => {
     await done();
     const [label, , latency] = await yourRunAfter(() => click('Keep more traffic local'));
     assert.deepEqual([label, latency], ['Your run: Keep more traffic local', '15 ms']);
-    assert.match(await page.locator('.cases caption').innerText(), /local servers up: 1/);
+    assert.match(await page.locator('.question').innerText(), /local servers up: 1/);
   });
 
   it("MongoDB's w: 3 has its own name and picture", async () => {

@@ -9,7 +9,7 @@ import {openSection, showCell} from './entry.mjs';
 import {withCode} from './notes.mjs';
 import {colorOf, panes} from './panes.mjs';
 import {RunnersUp} from './prediction.mjs';
-import {chosenExperiment, fitsTable, hasTrials, isRecorded, laneOf, table, valueOf} from './table.mjs';
+import {chosenExperiment, fitsTable, hasTrials, isEdited, isRecorded, laneOf, table, valueOf} from './table.mjs';
 
 /**
  * @typedef {import('./entry.mjs').Section} Section
@@ -84,7 +84,7 @@ function Cases({section}) {
   });
   const first = isRecorded.value ? html`<b class="chip recorded">recorded</b>` : corner;
   return html`<div class="cases"><table>
-    ${heading && html`<caption>${heading}</caption>`}
+    ${cases.every(isEdited) && html`<caption>${heading}</caption>`}
     <thead><tr>${[first, ...metrics].map((name) => html`<th>${name}</th>`)}</tr></thead>
     <tbody>${rows().map(({label, cells}, row) => {
       const cell = cells.find((each) => laneOf(each) >= 0) ?? cells.filter(({run}) => run)[0];
@@ -124,6 +124,7 @@ export const Board = ({section}) => html`
       <h2>${section.question || section.title}</h2>
       <p>${(chosenExperiment.value === section.main || assignments.value.length > 0) &&
       answerOf(section)}</p>
+      ${!table.value.cases.every(isEdited) && html`<small class="dim">${table.value.heading}</small>`}
       <${RunnersUp} section=${section} />
       ${section.experiments.length > 1 && html`<${Experiments} section=${section} />`}
     </div>

@@ -61,7 +61,7 @@ export const fitsTable = computed(() => {
   return table.value.cases.some((row) => assignments.value.length === 0 || isEdited(row));
 });
 
-/** The lane that simulates a cell, or -1. An edited lane has no published cell. @param {Cell} cell */
+/** @type {(cell: Cell) => number} Its lane, or -1. An edited lane has no published cell. */
 export function laneOf({run = [], base}) {
   const lane = (lesson.value?.runs ?? []).findIndex(
     (own) => keyOf(editedRun(own, edit.value)) === keyOf(run) && !base === !edit.value[own[0]],
