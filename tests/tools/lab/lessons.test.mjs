@@ -367,6 +367,8 @@ describe('in the browser', () => {
       all.map((e) => parseFloat(e.computedStyleMap().get('font-size')) * e.getScreenCTM().a),
     );
     assert.ok(Math.min(...sizes) >= 10.5, `${sizes}`);
+    const panels = await page.locator('.lesson-figure .role-scope .role-title').count();
+    assert.ok(panels > 1, 'a phone shows all panels');
     await click('Notes and controls');
     await page.waitForFunction(() => document.querySelector('.notes').getBoundingClientRect().top < 400);
     await page.setViewportSize({width: 1366, height: 768});

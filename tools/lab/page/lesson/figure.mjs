@@ -24,10 +24,8 @@ export function Figure({section: {experiments, answer}}) {
   const chart = chartOf(isEdited ? editedExperiment() : experiments[chosenExperiment.value]);
   if (chart.title === answer) chart.title = '';
   const specIn = (/** @type {number} */ width, /** @type {number} */ height) => {
-    // A phone has room for one panel, and the table above it has the other metrics.
-    const isPhone = innerWidth < 500;
-    return lessonSpec(isPhone ? {...chart, panels: chart.panels.slice(0, 1)} : chart, {
-      width: Math.max(isPhone ? 260 : 460, width - 50),
+    return lessonSpec(chart, {
+      width: Math.max(innerWidth < 500 ? 260 : 460, width - 50),
       height: Math.max(120, height - (chart.title ? 130 : 90)),
     });
   };
