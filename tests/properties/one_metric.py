@@ -78,6 +78,24 @@ class OneMetric(ProgramCase):
         self.assertAlmostEqual(float(row["s"]), worst["value"], places=5)
         self.assertIn("phase=worst", cell["command"])
 
+    def test_a_phase_without_answers_is_the_worst(self):
+        plain = {key: value for key, value in ETCD.items() if key != "conditions"}
+        file = write("s.json", plain | {"expect": [{"metric": "p99", "below": "2s"}]})
+        rows = table("compare", file, "--under", "crash=all@5s+10s", "--y", "p99", status=1)
+        self.assertEqual([each["s"] for each in rows if each["condition"] != "normal"][:2],
+                         ["no answer", "no value ✗"])
+
+    def test_a_hit_ratio_is_worst_where_it_is_lowest(self):
+        rows = table("compare", "app+redis+postgres", "--load", "100/s", "--under", "flush=cache",
+                     "--y", "hit_ratio")
+        normal, flushed = (float(list(each.values())[3]) for each in rows[:2])
+        self.assertLess(flushed, normal - 0.1)
+
+    def test_the_name_of_a_divided_workload_means_its_parts(self):
+        rows = table("compare", write("s.json", SALE), "--y", "p50 of users")
+        self.assertEqual([each["metric"] for each in rows[:2]],
+                         ["p50 for users in us-east-1", "p50 for users in eu-west-1"])
+
     def test_an_objective_of_regional_instances_counts_once(self):
         expect = [{"metric": "oversold", "below": 1}, {"metric": "p50", "below": "1s"},
                   {"metric": "p50 in eu-west-1", "below": "1s"}]

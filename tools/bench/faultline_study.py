@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Faultline: the CPU time of `compare A B` with its usual conditions, over that of the README's
-first command. "added" is the part of each ratio that --no-reruns saves. "cells_ratio" is the CPU time
-of a study over that of its cells, each run by its own command.
+first command. "added" is the part of each ratio that --no-reruns saves. "cells_ratio" is the CPU
+time of a study over that of its cells, each run by its own command.
 
     faultline_study.py PROGRAM        PROGRAM: the command line
 """

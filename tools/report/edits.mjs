@@ -40,7 +40,10 @@ const inForce = (scenario, asRun, pointer) =>
     ? asRun.topology?.host?.cores
     : undefined);
 
-/** It is empty if the setting has no value. @type {(scenario: Json, asRun: Json, pointer: string, value?: any) => string} */
+/**
+ * It is empty if the setting has no value.
+ * @type {(scenario: Json, asRun: Json, pointer: string, value?: any) => string}
+ */
 function nameOf(scenario, asRun, pointer, value = inForce(scenario, asRun, pointer)) {
   const [, owner, key] = pathOf(pointer);
   if (value === undefined || value === null) return '';
@@ -62,9 +65,12 @@ function eventName(entry, scenario, asRun) {
   const [kind = '', value] = Object.entries(entry).find(([key]) => !timing.test(key)) ?? [];
   if (kind === 'set') {
     const names = Object.entries(value ?? {}).flatMap(([pointer, own]) => {
-      const grows = /\/(shards|nodes|hosts)$/.test(pointer) && own === inForce(scenario, asRun, pointer) + 1;
+      const grows =
+        /\/(shards|nodes|hosts)$/.test(pointer) && own === inForce(scenario, asRun, pointer) + 1;
       if (grows || own?.hot_key) return grows ? oneMore(pointer, own) : 'hot key';
-      return leavesOf(own).map((leaf) => nameOf(scenario, asRun, pointer + leaf, valueAt(own, leaf)));
+      return leavesOf(own).map((leaf) =>
+        nameOf(scenario, asRun, pointer + leaf, valueAt(own, leaf)),
+      );
     });
     return distinct(names).join(', ');
   }
@@ -115,7 +121,8 @@ function eventsApart(own, other, asRun) {
  * @type {(own: Json, other: Json, asRun?: Json) => string}
  */
 export function labelBetween(own, other, asRun = {}) {
-  const text = (/** @type {Json} */ of, /** @type {string} */ pointer) => JSON.stringify(valueAt(of, pointer));
+  const text = (/** @type {Json} */ of, /** @type {string} */ pointer) =>
+    JSON.stringify(valueAt(of, pointer));
   let pointers = distinct([own, other].flatMap((each) => leavesOf(each))).filter(
     (pointer) => !notSettings.test(pointer) && text(own, pointer) !== text(other, pointer),
   );
@@ -123,7 +130,7 @@ export function labelBetween(own, other, asRun = {}) {
   const omit = (pattern) => (pointers = pointers.filter((pointer) => !pattern.test(pointer)));
   const names = eventsApart(own, other, asRun);
   const [mine, theirs] = [own, other].map(({services}) => Object.keys(services ?? {}));
-  const parts = [...mine, ...theirs].filter((name) => mine.includes(name) !== theirs.includes(name));
+  const parts = [...mine, ...theirs].filter((it) => mine.includes(it) !== theirs.includes(it));
   pointers = pointers.filter((pointer) => !parts.includes(pathOf(pointer)[1]));
   if (parts.length > 0) omit(/\/(upstream|target|endpoints)\b/);
   const [joins, copies] = ['/joins_at', '/copies'].map((end) => pointers.find((each) => each.endsWith(end)));
@@ -131,7 +138,9 @@ export function labelBetween(own, other, asRun = {}) {
     return `${oneMore(copies, valueAt(own, copies))} at ${amount(secondsOf(valueAt(own, joins), 0))} s`;
   }
   if (!joins) names.push(...parts.map((name) => `${mine.includes(name) ? 'with' : 'without'} ${name}`));
-  const [regions, otherRegions] = [own, other].map(({topology}) => Object.keys(topology?.regions ?? {}));
+  const [regions, otherRegions] = [own, other].map(({topology}) =>
+    Object.keys(topology?.regions ?? {}),
+  );
   if (String(regions) !== String(otherRegions)) {
     names.push(regions.length > 0 ? `in ${regions.join(' + ')}` : 'in one region');
     omit(/^\/topology|\/(from|on)\b/);
@@ -142,7 +151,8 @@ export function labelBetween(own, other, asRun = {}) {
   const services = distinct(pointers.map(pathOf).flatMap(([section, name]) => (section === 'services' ? name : [])));
   const settings = pointers.flatMap((pointer) => {
     // A setting that gave way to another, as Poisson to constant arrivals, needs no name.
-    if (!stated.includes(pointer) && stated.some((each) => each.startsWith(parentOf(pointer)))) return [];
+    if (!stated.includes(pointer) && stated.some((each) => each.startsWith(parentOf(pointer))))
+      return [];
     const name = nameOf(own, asRun, pointer) || `no ${parameterName({pointer, name: pointer})}`;
     const [, owner] = pathOf(pointer);
     return services.length > 1 && services.includes(owner) ? `${owner} with ${name}` : name;
@@ -153,7 +163,8 @@ export function labelBetween(own, other, asRun = {}) {
 
 /**
  * The name of an edit, such as "8 cores", "w: 3" or "spike to 6,000/s at 4 s for 2 s".
- * @param {string[]} edit  Its assignments, as for --set: "/services/db/cores=8". Null removes a key.
+ * @param {string[]} edit  Its assignments, as for --set: "/services/db/cores=8".
+ *   Null removes a key.
  * @param {Json} [base]  The scenario before the edit.
  * @param {Json} [asRun]  The `as_run` of the edited scenario's result, which supplies the defaults.
  */
@@ -163,7 +174,9 @@ export function labelOf(edit, base = {}, asRun = {}) {
   for (const assignment of edit) {
     const [pointer, typed] = assignment.split(/=(.*)/s);
     const path = pathOf(pointer);
-    const parent = path.slice(0, -1).reduce((owner, key) => (owner[key] = Object(owner[key])), edited);
+    const parent = path
+      .slice(0, -1)
+      .reduce((owner, key) => (owner[key] = Object(owner[key])), edited);
     const key = path.at(-1) === '-' ? parent.length : path.at(-1);
     try {
       parent[key] = JSON.parse(typed) ?? undefined;

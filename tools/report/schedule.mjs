@@ -63,7 +63,9 @@ export function perSecond({number, unit}) {
 
 /** @type {(change: Json | undefined, pointer: string) => Knob | undefined} */
 const setBy = (change, pointer) =>
-  knobsIn(change?.set?.[pointer], pathOf(pointer)).find(({path}) => path.length === pathOf(pointer).length);
+  knobsIn(change?.set?.[pointer], pathOf(pointer)).find(
+    ({path}) => path.length === pathOf(pointer).length,
+  );
 
 /** Rates are rounded to three digits. @type {(one: number, other: number) => boolean} */
 const isNear = (one, other) => Math.abs(one - other) <= 0.02 * other;
@@ -93,7 +95,10 @@ export function steppedTo({changes}, pointer, time) {
   return setBy(steps.at(-1), pointer);
 }
 
-/** The spike that begins with this change. @type {(scenario: Json, index: number) => Spike | undefined} */
+/**
+ * The spike that begins with this change.
+ * @type {(scenario: Json, index: number) => Spike | undefined}
+ */
 export function spikeIn(scenario, index) {
   const changes = entriesOf(scenario.changes);
   const factor = raiseAt(changes, index);
@@ -106,5 +111,7 @@ export function spikeIn(scenario, index) {
     const usual = steppedTo(scenario, pointer, until) ?? base;
     return isNear(perSecond(restored), perSecond(usual)) ? base : undefined;
   });
-  return knobs.every((knob) => knob !== undefined) ? {knobs, at, length: until - at, factor} : undefined;
+  return knobs.every((knob) => knob !== undefined)
+    ? {knobs, at, length: until - at, factor}
+    : undefined;
 }

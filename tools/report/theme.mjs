@@ -119,7 +119,9 @@ export function bySeries(names, order = names) {
   // When the colours repeat, they do so with other dashes.
   const scale = (range, shift = 0) => ({
     domain: names,
-    range: names.map((name) => order.indexOf(name)).map((i) => range[(i + shift * Math.floor(i / range.length)) % range.length]),
+    range: names
+      .map((name) => order.indexOf(name))
+      .map((i) => range[(i + shift * Math.floor(i / range.length)) % range.length]),
   });
   // The symbol is a line, also where points lie on it, and long enough for its dashes.
   const legend =

@@ -24,7 +24,7 @@ Course::Place PlannedCourse::place_of(Key key, Step step) const {
 }
 
 std::vector<ScanPart> PlannedCourse::parts_of(const Request& scan, Step step) const {
-  if (map_at(step).ordered()) {
+  if (map_at(step).keeps_together(scan.key)) {
     return stretches(scan, [&](Key key) { return place_of(key, step).shard; });
   }
   return widest(step).parts_of(scan);

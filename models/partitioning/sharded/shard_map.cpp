@@ -108,7 +108,7 @@ std::pair<std::shared_ptr<const ShardMap>, std::vector<WayShares>> ShardMap::res
 }
 
 std::vector<ScanPart> ShardMap::parts_of(const Request& scan) const {
-  if (ordered()) return stretches(scan, [this](Key key) { return shard_of(key); });
+  if (keeps_together(scan.key)) return stretches(scan, [this](Key key) { return shard_of(key); });
   std::vector<ScanPart> parts;
   for (const Bucket shard : partitioner_->buckets()) {
     parts.push_back({shard, scan.key, scan.keys_to_scan()});

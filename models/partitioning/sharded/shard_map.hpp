@@ -62,6 +62,8 @@ class ShardMap final : public KeyMap {
   bool can_do_without(const std::set<std::uint32_t>& shards) const;
   /// Neighbours stay together.
   bool ordered() const { return ordered_ || tenants_; }
+  /// The same for the neighbours of one key, which may belong to no tenant.
+  bool keeps_together(Key key) const { return ordered_ || tenant_of(key); }
 
   /// The map with one shard more, or less. Throw BadValue if that cannot be.
   std::shared_ptr<const ShardMap> joined_by(std::uint32_t shard) const;

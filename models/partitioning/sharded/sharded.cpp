@@ -216,8 +216,7 @@ Task<Response> Sharded::find_rows(Request query) {
   const Step step = lease_.step();
   query.map = 0;
   query.token = {};  // what one shard has said, another could wait for for ever
-  const std::vector<Bucket> buckets = course().widest(step).members();
-  const std::vector<std::uint32_t> asked(buckets.begin(), buckets.end());
+  const std::vector<Bucket> asked = course().widest(step).members();
   std::vector<Task<Response>> calls;
   for (const std::uint32_t shard : asked) {
     if (given_up_.contains(shard)) co_return refused(Error::unavailable);

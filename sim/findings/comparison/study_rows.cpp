@@ -23,14 +23,26 @@ Cell number_cell(const Measured& value, const std::string& path, const std::stri
 }
 
 /// Returns the phase in which `value_in` is worst, or "all" if the length of a run does not matter.
+/// A metric that is neither good nor bad is worst where it is furthest from the first phase.
 std::string worst_phase_of(const Summary& run, const std::string& path, Unit unit,
-                           bool more_is_better, const auto& value_in) {
+                           std::string_view better, const auto& value_in) {
   std::pair<double, std::string> worst{-INFINITY, "all"};
   for (const Summary::Phase& phase : run.phases) {
-    const double harm = (more_is_better ? -1 : 1) * value_in(phase.name).value;
+    if (phase.name == "before") continue;
+    const double value = value_in(phase.name).value;
+    const double harm = better == "more" ? -value
+                        : better == "less"
+                            ? value
+                            : std::abs(value - value_in(run.phases[0].name).value_or(0));
     if (is_diluted_over_time(path, unit) && harm > worst.first) worst = {harm, phase.name};
   }
   return worst.second;
+}
+
+std::string_view better_of(const std::string& path) {
+  const BuiltinMetric* const builtin = find_builtin_metric(path);
+  if (builtin == nullptr || builtin->better == MetricStyle::Better::neither) return "";
+  return builtin->better == MetricStyle::Better::more ? "more" : "less";
 }
 
 /// An outage of one endpoint everywhere is also one in each region, and the other way round.
@@ -50,17 +62,18 @@ Measured longest_outage_of(const Workload& workload, const summary::MetricRef& m
 Cell workload_cell(const Summary& run, summary::MetricRef metric) {
   const Workload& workload = run.workloads[metric.of];
   const std::string& path = metric.path;
-  const BuiltinMetric* const builtin = find_builtin_metric(path);
   const Unit unit = unit_of_metric(path);
-  metric.phase =
-      path.starts_with("cost.")
-          ? run.billed_phase()
-          : worst_phase_of(run, path, unit,
-                           builtin != nullptr && builtin->better == MetricStyle::Better::more,
-                           [&](const std::string& phase) {
-                             metric.phase = phase;
-                             return metric.requests_in(run).numbers(path);
-                           });
+  bool is_understated = false;
+  const auto value_in = [&](const std::string& phase) -> Measured {
+    metric.phase = phase;
+    const Requests& own = metric.requests_in(run);
+    is_understated |= own.understates(path);
+    const bool has_no_answer = path.starts_with("latency.") && own.operations > 0 && own.ok == 0;
+    return has_no_answer && !own.numbers(path).known() ? Measured(INFINITY) : own.numbers(path);
+  };
+  const std::string phase = worst_phase_of(run, path, unit, better_of(path), value_in);
+  if (std::isinf(value_in(path.starts_with("cost.") ? run.billed_phase() : phase).value))
+    return {.text = "no answer", .tone = Tone::bad};
   const Requests& requests = metric.requests_in(run);
   Measured value = requests.numbers(path);
   if (path == "outage.longest" && requests.operations > 0 && metric.tenant.empty())
@@ -69,7 +82,7 @@ Cell workload_cell(const Summary& run, summary::MetricRef metric) {
   if (path == "recovery_time" && !value.known() && !workload.recoveries.empty())
     return {.text = "never", .tone = Tone::bad};
   Cell cell = number_cell(value, path, std::string(name_of(unit)));
-  if (requests.understates(path)) mark_understated(cell);
+  if (is_understated) mark_understated(cell);
   return cell;
 }
 
@@ -80,7 +93,8 @@ Cell cell_of(const Summary& run, const summary::MetricRef& metric) {
       metric.region.empty() ? metric.path : "regions." + metric.region + "." + metric.path;
   const summary::MetricStyle& style = service.metrics[path];
   const std::string phase = worst_phase_of(
-      run, path, style.unit == "rate" ? Unit::rate : unit_of_metric(path), style.better == "more",
+      run, path, is_one_of(style.unit, {"rate", "fraction"}) ? Unit::rate : unit_of_metric(path),
+      style.better.empty() ? better_of(path) : style.better,
       [&](const std::string& each) { return service.phases[each].numbers(path); });
   const Cell cell = service_cell(run, service, phase, path);
   return cell.text.empty() ? Cell{"-"} : cell;
@@ -114,9 +128,10 @@ MetricOwners metric_owners(const Summary& run) {
     }
   }
   for (const Service& each : run.services) {
-    // The parts of a service, such as its routers, have no rows of their own.
-    if (each.size != 0 || each.embedded)
-      owners.push_back({each.name, true, keys_in(each.all().numbers)});
+    MetricOwner& owner = owners.emplace_back(each.name, true, keys_in(each.all().numbers));
+    for (const Workload& workload : run.workloads)
+      owner.regions.append_range(collect(workload.all().regions, &Requests::name));
+    if (each.size == 0 && !each.embedded) owner.part_of = each.name.substr(0, each.name.rfind('.'));
   }
   return owners;
 }
@@ -221,7 +236,7 @@ std::vector<Row> rows_of_metric(const ComparedRuns& runs, const std::string& met
   bool is_named = false;
   for (const auto& [run, own] : std::views::zip(runs, found)) {
     for (const NamedMetric& each : own) {
-      is_named |= metric.ends_with(" of " + each.of) ||
+      is_named |= metric.contains(" of " + regional_name(run.summary, each.of).whole) ||
                   (metric != "lost_writes" && regional_name(run.summary, each.of).whole !=
                                                   regional_name(run.summary, own[0].of).whole);
     }
@@ -232,9 +247,10 @@ std::vector<Row> rows_of_metric(const ComparedRuns& runs, const std::string& met
     std::map<std::string, Measured> totals;
     for (const NamedMetric& named : found[i]) {
       const auto [whole, region] = regional_name(run, named.of);
-      const bool is_summed = metric == "lost_writes" ||
-                             (!region.empty() && !std::ranges::contains(by, "region") &&
-                              run.services[named.of].metrics[named.metric].type == "counter");
+      const bool is_summed =
+          metric == "lost_writes" ||
+          (!region.empty() && !std::ranges::contains(by, "region") && !metric.ends_with(region) &&
+           run.services[named.of].metrics[named.metric].type == "counter");
       summary::MetricRef all = split_path(named.metric);
       all.of = named.of;
       for (summary::MetricRef each : splits_of(run, all, by)) {

@@ -193,7 +193,12 @@ std::string judged_phase(const Expectation& expectation, const Json& result) {
     std::string why;
     const Json* found = follow(metrics, expectation.metric, why);
     if (found != nullptr && found->contains("value")) found = &(*found)["value"];
-    if (phase == "all" || found == nullptr || !found->is_number()) continue;
+    if (phase == "all" || phase == "before" || found == nullptr) continue;
+    // No latency is worse than that of a phase in which nothing was answered.
+    const Json& operations = member_at(metrics, {"operations"});
+    const bool was_asked = operations != 0 && member_at(operations, {"value"}) != 0;
+    if (found->is_null() && was_asked && expectation.metric.contains("latency.")) return phase;
+    if (!found->is_number()) continue;
     const double value = *found;
     const double room = std::min(expectation.below.value_or(INFINITY) - value,
                                  value - expectation.above.value_or(-INFINITY));

@@ -11,8 +11,8 @@ namespace faultline {
 /// not.
 Json judge_expectations(const Scenario& scenario, const Json& result, bool& all_met);
 
-/// Returns the expectation's own phase, or for "worst" the one that has the least room to its
-/// bounds. `result` may be a summary of trials.
+/// Returns the expectation's own phase, or for "worst" the one from the first fault on that has the
+/// least room to its bounds. `result` may be a summary of trials.
 std::string judged_phase(const Expectation& expectation, const Json& result);
 
 }  // namespace faultline

@@ -30,7 +30,7 @@ MetricWords words_of(const MetricOwners& owners, const std::string& text, const 
         owners, [&](const MetricOwner& each) { return std::ranges::contains(each.*member, word); });
   };
   const auto is_owner = [&](const std::string& word) {
-    return std::ranges::contains(owners, word, &MetricOwner::name);
+    return std::ranges::any_of(owners, [&](const auto& each) { return each.answers_to(word); });
   };
   const auto after = [](const std::string& whole, std::size_t at) {
     return at == std::string::npos ? "" : std::string(trimmed(whole.substr(at + 4)));
@@ -67,6 +67,12 @@ std::vector<std::string> paths_meant(const MetricOwner& owner, const MetricWords
 
 }  // namespace
 
+bool MetricOwner::answers_to(const std::string& word) const {
+  const auto is_instance = [&](const std::string& region) { return name == word + "-" + region; };
+  return !word.empty() &&
+         (word == name || word == part_of || std::ranges::any_of(regions, is_instance));
+}
+
 MetricOwners metric_owners(const Scenario& scenario) {
   const std::vector<std::string>& regions = scenario.topology.regions;
   MetricOwners owners;
@@ -94,6 +100,7 @@ MetricOwners metric_owners(const Scenario& scenario) {
                       .is_service = true,
                       .paths = service_metrics(*each.model, each.parameters.get(), regions),
                       .regions = regions,
+                      .part_of = each.part_of,
                       .service = &each});
   }
   return owners;
@@ -115,9 +122,11 @@ std::vector<NamedMetric> find_metric(const MetricOwners& owners, const std::stri
     // Every workload has the bill and the capacity of the whole design.
     const bool is_billed = std::ranges::contains(cost_metrics(), path);
     for (const MetricOwner& owner : owners) {
-      const std::string whole = owner.service != nullptr ? owner.service->part_of : "";
-      if (!words.owner.empty() && owner.name != words.owner && whole != words.owner) continue;
-      if (!found.empty() && (is_billed || path == "capacity" || !whole.empty() ||
+      // A name means the owner that has it, before any of its parts or instances.
+      if (!words.owner.empty() &&
+          (!owner.answers_to(words.owner) || (!found.empty() && found[0].of == words.owner)))
+        continue;
+      if (!found.empty() && (is_billed || path == "capacity" || !owner.part_of.empty() ||
                              owner.is_service != found[0].of_service))
         continue;
       for (const std::string& own : paths_meant(owner, words, path)) {

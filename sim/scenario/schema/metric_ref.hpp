@@ -28,7 +28,11 @@ struct MetricOwner {
   std::vector<std::string> regions{};  ///< Its clients are there.
   std::vector<std::string> kinds{};    ///< It sends these kinds of operation, or endpoints.
   std::vector<std::string> reads{}, writes{};  ///< These kinds stand for "get" and "put".
-  const ServiceSettings* service = nullptr;    ///< Stored results have none.
+  std::string part_of{};
+  const ServiceSettings* service = nullptr;  ///< Stored results have none.
+
+  /// Whether it has this name, or is a part or a regional instance of what has it.
+  bool answers_to(const std::string& word) const;
 };
 using MetricOwners = std::vector<MetricOwner>;
 

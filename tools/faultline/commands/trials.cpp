@@ -68,8 +68,9 @@ void check_trial_options(const RunOptions& options, const std::vector<Scenario>&
   }
   for (const std::string& metric : precision->metrics) {
     const bool known = std::all_of(scenarios.begin(), scenarios.end(), [&](const Scenario& each) {
-      const auto all =
-          each.pricing && is_cost_metric(metric) ? cost_metrics() : all_workload_metrics(each, "");
+      const auto all = each.pricing && is_cost_metric(metric)
+                           ? cost_metrics()
+                           : all_workload_metrics(each, each.workloads.front().name);
       return std::find(all.begin(), all.end(), metric) != all.end();
     });
     if (known) continue;
@@ -84,9 +85,12 @@ void check_trial_options(const RunOptions& options, const std::vector<Scenario>&
 }
 
 void warn_of_files(const std::vector<Scenario>& scenarios) {
+  std::vector<std::string> told;  // The cells of a study share most of their notes.
   for (const Scenario& scenario : scenarios) {
     const std::string whose = scenarios.size() > 1 ? scenario.name + ": " : "";
-    for (const std::string& note : file_notes(scenario)) console().warn(whose + note);
+    for (const std::string& note : file_notes(scenario)) {
+      if (!std::ranges::contains(told, note)) console().warn(whose + told.emplace_back(note));
+    }
   }
 }
 

@@ -72,19 +72,16 @@ std::string study_markdown(const findings::Page& page,
   summary::Names designs;
   const summary::Names shared = findings::shared_phrases(first.setups);
   for (const auto& [run, setup] : std::views::zip(first.runs, first.setups)) {
-    summary::Names own = setup.phrases;
+    // A design of a file is described by its edits, and any other by its set-up.
+    const Json& edits = member_at(study, {"edits", run.name});
+    summary::Names own = edits.empty() ? setup.phrases : summary::Names();
     std::erase_if(own, [&](const auto& each) { return std::ranges::contains(shared, each); });
     for (const summary::Service& each : run.summary.services) {
       if (own.empty() && each.keeps_data && !each.preset.value_or("").empty())
         own.push_back(fmt::format("{} is {}", each.name, each.preset.value_or("")));
     }
-    for (const Json& edit : member_at(study, {"edits", run.name})) {
-      const std::string label = what_if::label_of(as_typed(edit));
-      const auto says_it = [&](const std::string& each) {
-        return each.ends_with(label) || label.ends_with(" with " + each);
-      };
-      if (!as_typed(edit).contains("preset=") && std::ranges::none_of(own, says_it))
-        own.push_back(label);
+    for (const Json& edit : edits) {
+      if (!as_typed(edit).contains("preset=")) own.push_back(what_if::label_of(as_typed(edit)));
     }
     if (!own.empty()) designs.push_back(fmt::format("{}: {}.", run.name, fmt::join(own, ", ")));
   }

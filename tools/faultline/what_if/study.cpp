@@ -23,6 +23,17 @@ namespace {
 
 std::string name_of_edit(const std::string& edit) { return edit.substr(0, edit.find('=')); }
 
+/// Returns null unless the word is a file that can be read. Whoever reads it as a scenario reports
+/// what is wrong, together with the other files.
+Json content_of(const std::string& word) {
+  if (!names_file(word) || !std::filesystem::is_regular_file(word)) return {};
+  try {
+    return read_scenario_file(word).root();
+  } catch (const BadInput&) {
+    return {};
+  }
+}
+
 /// A list of faults is one edit for each, as a repeated option is.
 std::vector<Variant> variants_in(const Json& entries, const std::string& word) {
   std::vector<Variant> all;
@@ -136,14 +147,8 @@ bool is_incident(const std::string& edit) {
 }
 
 bool holds_study(const std::string& word) {
-  if (!names_file(word) || !std::filesystem::is_regular_file(word)) return false;
-  try {
-    const Document file = read_scenario_file(word);
-    return file.root().contains("designs") || file.root().contains("conditions") ||
-           file.root().contains("rows");
-  } catch (const BadInput&) {
-    return false;  // Whoever reads it as a scenario reports that, together with the other files.
-  }
+  const Json root = content_of(word);
+  return root.contains("designs") || root.contains("conditions") || root.contains("rows");
 }
 
 Study study_of(const std::vector<std::string>& words, const Edits& shared,
@@ -151,12 +156,11 @@ Study study_of(const std::vector<std::string>& words, const Edits& shared,
   Study study{{}, {}, shared, seed};
   for (const std::string& word : words) {
     std::vector<Variant> own;
-    Json expect;
+    const Json expect = member_at(content_of(word), {"expect"});
     if (holds_study(word)) {
       const Document file = read_scenario_file(word);
       read_stored_scenario(file, registry(), folder_of_scenario(word));
       own = variants_in(member_at(file.root(), {"designs"}), word);
-      expect = member_at(file.root(), {"expect"});
       if (!study.rows.is_made())
         study.rows = summary::read_record<findings::RowChoice>(member_at(file.root(), {"rows"}));
       for (const Variant& each : variants_in(member_at(file.root(), {"conditions"}), "")) {

@@ -60,7 +60,7 @@ Json mix_with(const Json& workload, const char* kind, const char* instead_of) {
 Json keys_with(const Json& workload, const char* distribution, const Json& value) {
   Json keys;
   for (const char* key : {"count", "first"}) keys[key] = member_at(workload, {"keys", key});
-  for (const char* key : {"away", "tenants"}) {
+  for (const char* key : {"away", "tenants", "hot_key"}) {
     if (const Json& given = member_at(workload, {"keys", key}); !given.is_null()) keys[key] = given;
   }
   keys[distribution] = value;

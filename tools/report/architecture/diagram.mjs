@@ -106,7 +106,9 @@ function wrap(things, widthOf, room) {
  */
 export function diagram(markup, graph, {name, caption, isCompact}) {
   const [overview] = markup.views;
-  const boxes = new Map(graph.boxes.map((box) => [box, drawBox(markup, isCompact ? compacted(box) : box)]));
+  const boxes = new Map(
+    graph.boxes.map((box) => [box, drawBox(markup, isCompact ? compacted(box) : box)]),
+  );
   const drawn = (/** @type {import('./graph.mjs').Box} */ box) =>
     /** @type {Drawn} */ (boxes.get(box));
   const layoutFor = (markup.isScene ? sceneLayouts : layouts)(graph, drawn);

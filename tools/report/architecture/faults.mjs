@@ -50,7 +50,8 @@ const dividedClients = (sides, nodes) =>
     const others = sides.flat().filter((each) => each.startsWith(`${host}/`));
     if (others.length > 0) return others.some((each) => !side.includes(each));
     const local = nodes.filter(({region}) => host === `clients@${region}`).map((node) => node.host);
-    return local.some((each) => side.includes(each)) && local.some((each) => !sides.flat().includes(each));
+    const isNamed = local.some((each) => side.includes(each));
+    return isNamed && local.some((each) => !sides.flat().includes(each));
   }));
 
 /**
@@ -132,7 +133,8 @@ export function conditionsOf(faults) {
 function commonSide({sideOf, common, divided}, hosts) {
   if (!common.has(hosts)) {
     const side = sideOf.get(hosts[0]);
-    common.set(hosts, hosts.every((host) => sideOf.get(host) === side && !divided?.includes(host)) ? side : undefined);
+    const isWhole = hosts.every((host) => sideOf.get(host) === side && !divided?.includes(host));
+    common.set(hosts, isWhole ? side : undefined);
   }
   return common.get(hosts);
 }

@@ -90,7 +90,10 @@ export function definitionOf(metric) {
 
 export const titleOf = (/** @type {Metric} */ metric) => definitionOf(metric).title;
 
-/** Times and shares have their unit in each tick. @type {(run: Run | null, metric: Metric) => string} */
+/**
+ * Times and shares have their unit in each tick.
+ * @type {(run: Run | null, metric: Metric) => string}
+ */
 export function unitOf(run, metric) {
   const {columns: [column], text} = definitionOf(metric);
   if (text === span || text === percent) return '';

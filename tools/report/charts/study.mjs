@@ -23,7 +23,8 @@ const isInstant = (/** @type {{from: number, to?: number}} */ {from, to}) => (to
 const servedLines = ({design, timeline: {lines = []}}) =>
   lines.map(({label, served = []}) => {
     const named = label.replace(/ elsewhere$/, ' in ');
-    const place = lines.find((other) => named !== label && other.label.startsWith(named))?.label.slice(named.length);
+    const sibling = lines.find((other) => named !== label && other.label.startsWith(named));
+    const place = sibling?.label.slice(named.length);
     const whole = place ? label.replace(/elsewhere$/, `outside ${place}`) : label;
     const who = whole.slice(design.length).replace(/^, /, '').replace(/^ /, 'clients ');
     return {series: who || 'all clients', steps: served};
@@ -75,7 +76,9 @@ const pointsOf = ({series, steps}, {from, to}) =>
 export function conditionChart(condition, designs, cells, all = cells) {
   if (cells.length === 0) return null;
   const {noun, linesOf, y, about} = subjectOf(cells);
-  const [names, known] = [cells, all].map((some) => [...new Set(some.flatMap(linesOf).map(({series}) => series))]);
+  const [names, known] = [cells, all].map((some) => [
+    ...new Set(some.flatMap(linesOf).map(({series}) => series)),
+  ]);
   const end = Math.max(...cells.map(({timeline}) => timeline.to));
   const columns = Math.ceil(designs.length / Math.ceil(designs.length / maxColumns));
   const width = Math.floor(760 / columns) - 20;

@@ -460,7 +460,8 @@ function drawLoads(scene, shards, left, hasSwatches) {
   scene.text([left, 8], `Requests${extra ? '/s' : ' per second'}${extra}${part}`, {bold: true});
   shown.forEach((shard, row) => {
     // A shard without requests still shows the colour that the legend names.
-    const [y, end] = [24 + (row + 0.5) * step, start + Math.max(3 * trouble(shard), scale * shard.rate)];
+    const y = 24 + (row + 0.5) * step;
+    const end = start + Math.max(3 * trouble(shard), scale * shard.rate);
     if (hasSwatches) scene.dot([left + 5, y], 4, ownerColour(shard.index));
     scene.text(
       [left + 15, y],

@@ -24,7 +24,9 @@ export const command = 'compare';
 export function illustrate({designs, conditions, cells, pages}) {
   const charts = conditions.map((condition, i) => ({
     name: `condition-${i + 1}`,
-    spec: conditionChart(condition, designs, cells.filter((each) => each.condition === condition), cells),
+    spec: conditionChart(
+      condition, designs, cells.filter((each) => each.condition === condition), cells,
+    ),
     absent: 'no design was run under this condition',
   }));
   const commands = cells.map(({design, condition, command: line}) => {

@@ -371,6 +371,18 @@ struct SimulatedChart {
     chart["notes"] = Json::array();
   }
   const Json& provocations() const { return provocations_of(lines_of(chart, options), options); }
+  /// Whether it still has every line, and the values of its first metric are not all alike.
+  bool shows_more_than(const SimulatedChart& other) const {
+    const std::vector<PlotLine> lines = lines_of(chart, options);
+    std::vector<double> values;
+    for (const PlotLine& line : lines) {
+      for (const PlotLine::Point& point : line.points) {
+        if (line.metric == options.y[0] && point.value.known()) values.push_back(point.value);
+      }
+    }
+    return lines.size() >= lines_of(other.chart, other.options).size() && !values.empty() &&
+           (values.size() == 1 || std::ranges::min(values) < 0.95 * std::ranges::max(values));
+  }
 };
 
 /// Replaces a chart that shows next to nothing with that of the first usual condition that provokes
@@ -394,7 +406,7 @@ void provoke(SimulatedChart& drawn, const PlotOptions& typed) {
     try {
       SimulatedChart tried{options};
       tried.simulate();
-      if (!tried.provocations().is_null()) continue;
+      if (!tried.provocations().is_null() || !tried.shows_more_than(drawn)) continue;
       tried.chart["notes"].push_back(
           fmt::format("The runs have {}, since the effect hardly shows otherwise.",
                       as_typed(condition["when"])));

@@ -280,7 +280,8 @@ void add_loads(PlotPoint& point, Json& measured, const Json& result) {
       const Json& limits = member_at(result, {"bottlenecks", phase});
       if (limits.empty() || metrics["capacity"].is_number() ||
           member_at(limits[0], {"saturated"}) == true ||
-          !(number_at(metrics, {"availability"}) >= 0.9))
+          !(number_at(metrics, {"availability"}) >= 0.9) ||
+          !(number_at(limits[0], {"utilisation"}) > 0))
         continue;
       metrics["capacity"] = number_at(limits[0], {"load"}) / number_at(limits[0], {"utilisation"});
       is_rough |= member_at(limits[0], {"saturates_at"}).is_null();

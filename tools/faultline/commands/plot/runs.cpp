@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "models/catalog.hpp"
+#include "sim/core/lists.hpp"
 #include "sim/core/sandbox.hpp"
 #include "sim/experiment/capacity/search.hpp"
 #include "sim/experiment/jobs/batch.hpp"
@@ -148,12 +149,28 @@ double capacity_of(const PlotPoint& point, const PlotOptions& options) {
 
 /// Each line of --x throughput begins at its own load, and ends above its capacity.
 int simulate_loads(std::vector<PlotPoint>& points, const PlotOptions& options) {
-  for (const PlotPoint& point : std::vector(points)) {
-    const double capacity = capacity_of(point, options);
-    for (const double share : {0.3, 0.6, 0.85, 1.0, 1.2})
-      points.push_back(at_load(point, share * capacity));
+  const std::vector lines = points;
+  const auto capacities =
+      collect(lines, [&](const auto& each) { return capacity_of(each, options); });
+  for (std::size_t i = 0; i < lines.size(); ++i) {
+    for (const double share : {0.3, 0.6, 0.85, 1.0})
+      points.push_back(at_load(lines[i], share * capacities[i]));
   }
+  for (std::size_t i = 0; i < lines.size(); ++i)
+    points.push_back(at_load(lines[i], 1.2 * capacities[i]));
   if (const int status = simulate_points(points, options); status != exit_ok) return status;
+  // A store may miss the objectives of the search well before it falls behind.
+  std::vector<PlotPoint> higher;
+  for (std::size_t i = 0; i < lines.size(); ++i) {
+    const PlotPoint& last = points[points.size() - lines.size() + i];
+    if (is_overloaded(last.summary, phase_of(last, options.phase_of_shares))) continue;
+    for (const double share : {1.6, 2.5})
+      higher.push_back(at_load(lines[i], share * capacities[i]));
+  }
+  if (const int status = higher.empty() ? exit_ok : simulate_points(higher, options);
+      status != exit_ok)
+    return status;
+  points.append_range(higher);
   for (PlotPoint& point : points)
     point.x = total_of(point.summary, phase_of(point, options.phase_of_shares), "goodput");
   return exit_ok;

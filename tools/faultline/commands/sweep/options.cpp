@@ -86,8 +86,10 @@ void write_out_points(SweepPlan& plan, const SweepOptions& options, bool quiet) 
   std::vector<std::uint64_t> points;
   for (std::uint64_t point = 1; point <= plan.points(); ++point) {
     try {
-      if (!writes_all) plan.scenario(point);
-      if (!writes_all) continue;
+      if (!writes_all) {
+        plan.scenario(point);
+        continue;
+      }
     } catch (const BadInput& error) {
       plan.reject(point, error.problems().front().message);
     }

@@ -24,7 +24,7 @@ function spreadClients() {
 
 /**
  * Without "nodes", a store has a node in every zone. As on the command line, only a ring grows so.
- * A ring with replicas in each region keeps its nodes per region, or every node would get every key.
+ * A ring with replicas in each region keeps its nodes per region, or each node would get all keys.
  * @param {number} regions @returns {Edits}
  */
 function keptSizes(regions) {

@@ -21,7 +21,9 @@ export function captioned(lines) {
       .filter(([service]) => !result.services[service].part_of)
       .map(([, {preset, model}]) => preset ?? model);
     const system = distinct(models).filter((model) => !name.includes(model));
-    const calm = setup.phrases.filter((/** @type {string} */ each) => !setup.faults?.includes(each));
+    const calm = setup.phrases.filter(
+      (/** @type {string} */ each) => !setup.faults?.includes(each),
+    );
     const phrases = [name, system.join(', ').replaceAll('_', ' '), ...calm.map(withoutKeys), ...events.map(({phrase}) => phrase)];
     // The marks on the chart have the names of the timeline.
     const faults = result.faults.map((/** @type {Record<string, any>} */ fault) => {
@@ -33,7 +35,8 @@ export function captioned(lines) {
   const [first, second = first] = sides;
   const named = sides.map((side) => {
     const other = side === first ? second : first;
-    const label = labelBetween(side.scenario, other.scenario, side.run.result.as_run) || side.phrases[0];
+    const label =
+      labelBetween(side.scenario, other.scenario, side.run.result.as_run) || side.phrases[0];
     return placeholders.includes(side.label) ? {...side, label} : side;
   });
   const [own, others] = [first, second].map(({scenario}) => scenario.services);

@@ -29,7 +29,10 @@ const editsOf = (index, spike, keepsLabels) =>
     {...(keepsLabels && entriesOf(scenario.value.changes)[index + i]), ...change},
   ]);
 
-/** A label such as "change load to 10x" may state the factor. @type {(index: number, spike: Spike) => boolean} */
+/**
+ * A label such as "change load to 10x" may state the factor.
+ * @type {(index: number, spike: Spike) => boolean}
+ */
 export const editSpike = (index, spike) =>
   editAll(editsOf(index, spike, spike.factor === spikeAt(index)?.factor));
 
@@ -39,7 +42,8 @@ scenario.subscribe((now) => {
   const before = latest;
   latest = now;
   const isEdit = past.value.length > 0 && tab.value !== 'JSON' && !appliedChange.value;
-  if (!isEdit || !same(before.changes, now.changes) || same(before.workloads, now.workloads)) return;
+  if (!isEdit || !same(before.changes, now.changes) || same(before.workloads, now.workloads))
+    return;
   const edits = entriesOf(now.changes).flatMap((_, index) => {
     const spike = spikeIn(before, index);
     const owners = spike?.knobs.map(({path}) => path[1]);

@@ -36,7 +36,8 @@ export function bars() {
   const all = events.map(({kind, index, entry, name: label, at: from, spike}) => {
     const isInstant = kind === 'change' || 'flush' in entry;
     const repeats = Boolean(entry.every ?? entry.mtbf);
-    const lasts = repeats ? secondsOf(entry.until, Infinity) - from : secondsOf(entry.for, Infinity);
+    const lasts =
+      repeats ? secondsOf(entry.until, Infinity) - from : secondsOf(entry.for, Infinity);
     const length = spike?.length ?? (isInstant ? 0 : lasts);
     const stretches = Boolean(spike) || (!isInstant && !repeats);
     return {kind, index, from, length, row: 0, label, stretches, spike};

@@ -198,7 +198,8 @@ export function captionOf(chart) {
       !/^("expect"|the file's)/.test(each) &&
       (kind === 'throughput' || !each.startsWith('a run of')),
   );
-  const all = [...(scenarios.length === 1 ? scenarios : []), ...setup.map(withoutKeys), ...notes.filter(Boolean)];
+  const named = scenarios.length === 1 ? scenarios : [];
+  const all = [...named, ...setup.map(withoutKeys), ...notes.filter(Boolean)];
   return all
     .join('; ')
     .replace('; timeout', '; client timeout')

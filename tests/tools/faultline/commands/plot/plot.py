@@ -111,7 +111,8 @@ class Charts(ProgramCase):
         self.assertLess(max(values(f"{words} --no-reruns")), 2)
         quorums = "quorum:ap --x R=1,3 --duration 3s --y stale_reads"
         self.assertGreater(max(values(quorums)), 0.1)
-        self.assertNotIn("stale_reads", " ".join(chart(f"{quorums} --no-reruns")["title"]["subtitle"]))
+        flat = chart(f"{quorums} --no-reruns")
+        self.assertNotIn("stale_reads", " ".join(flat["title"]["subtitle"]))
 
     def test_the_limit_is_the_one_that_run_names(self):
         spec = chart("postgres --keys 1 --writes 100% --load 2000/s --x throughput --y p99")
