@@ -110,7 +110,6 @@ mapfile -t commands < <(grep -E '^faultline (run|compare|cap|lessons) ' \
   root/usr/share/faultline/README.md)
 (( ${#commands[@]} > 0 )) || complain "its README shows no command"
 mapfile -t -O "${#commands[@]}" commands < <(grep -v '^#' "$tests/project/installed_commands.txt")
-cp root/usr/share/faultline/docs/examples/web-stack.json .
 for command in "${commands[@]}"; do
   # shellcheck disable=SC2086
   BROWSER=true TMPDIR=$work root/usr/bin/$command > log 2>&1 || complain "$command fails: $(< log)"

@@ -61,7 +61,6 @@ mapfile -t commands < <(grep -E '^faultline (run|compare|cap|lessons) ' "$tree/R
 (( ${#commands[@]} > 0 ))
 mapfile -t -O "${#commands[@]}" commands \
   < <(grep -v '^#' "$tree/tests/project/installed_commands.txt")
-cp "$tree/docs/examples/web-stack.json" .
 for command in "${commands[@]}"; do
   # shellcheck disable=SC2086
   BROWSER=true TMPDIR=$work "${user[@]}" venv/bin/$command > log 2>&1 || { cat log; false; }

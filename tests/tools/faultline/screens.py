@@ -4,7 +4,7 @@
     tests/tools/faultline/screens.py PROGRAM [--rewrite] [--quick] [NAME...]
 
 A file has lines that begin with "$ faultline", each followed by what it prints. The commands of a
-file run in one empty folder, beside links to scenarios/ and the README's web-stack.json. --rewrite
+file run in one empty folder, beside links to scenarios/ and the manual's catalog.json. --rewrite
 stores today's output: read the diff before you commit it. To add a screen, write a file with only
 its commands, and rewrite it.
 """
@@ -35,7 +35,7 @@ def play(file):
     parts = []
     with tempfile.TemporaryDirectory() as folder:
         Path(folder, "scenarios").symlink_to(ROOT / "scenarios")
-        Path(folder, "web-stack.json").symlink_to(ROOT / "docs/examples/web-stack.json")
+        Path(folder, "catalog.json").symlink_to(ROOT / "docs/examples/catalog.json")
         for command in commands_of(file.read_text()):
             done = subprocess.run([PROGRAM, *shlex.split(command)[1:]], cwd=folder, text=True,
                                   env=ENVIRONMENT, stdin=subprocess.DEVNULL, timeout=300,

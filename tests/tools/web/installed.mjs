@@ -63,7 +63,6 @@ test('the package has licence texts, and no native code, links or libraries for 
 
 const readme = read(top, 'share/faultline/README.md');
 const commandsOf = (text) => text.match(/(?<=^faultline )(run|compare|cap|lessons) .*/gm);
-fs.copyFileSync(join(top, 'share/faultline/docs/examples/web-stack.json'), 'web-stack.json');
 for (const line of commandsOf(readme)) {
   test(`README: ${line}`, () => {
     const output = faultline(line);
