@@ -30,7 +30,7 @@ const filesIn = (folder) =>
 function keyPaths(value, at = '') {
   if (!isObject(value)) return [at];
   if (/\/(classes|witness|violations|flows|(verbose_)?notes)$/.test(at)) return [at];
-  // Release 0.9 has no such findings and tables, as upgrading.md says.
+  // Release 0.9 has no such findings and tables, as earlier-releases.md says.
   if (['median_rise', 'slowest_hop', 'causes'].includes(value.id)) return [];
   const shared = Array.isArray(value) || at.endsWith('/phases');
   const below = Object.entries(value).flatMap(([key, member]) =>
