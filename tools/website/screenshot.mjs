@@ -3,9 +3,14 @@ import {join} from 'node:path';
 
 import {closeBrowser, openPage, root, startLab} from '../../tests/tools/lab/lab.mjs';
 
-const lab = await startLab();
-const page = await openPage(`${lab.url}#open=cap%23cap-availability-or-consistency`);
-await page.waitForSelector('body[data-state=done] .lesson-figure svg');
+const args = 'lb+app+redis+postgres --load 2x --crash redis --set /name=Shop'.split(' ');
+const lab = await startLab({args});
+const page = await openPage(lab.url);
+await page.setViewportSize({width: 1600, height: 860});
+await page.waitForSelector('body[data-state=done]');
+await page.getByRole('slider', {name: 'Time'}).fill('20');
+await page.getByRole('slider', {name: 'Time'}).blur();
+await page.getByText('At 20.0 s').waitFor();
 await page.screenshot({path: join(root, 'docs/lab.png'), animations: 'disabled'});
 await closeBrowser();
 await lab.stop();
