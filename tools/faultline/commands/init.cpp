@@ -170,9 +170,13 @@ int init_command(const InitOptions& options) {
   } else {
     scenario.update(starter_named(what_if::store_meant(options.name)));
   }
-  if (!create_new_file(path, readable_json(scenario))) {
-    refuse(path, "already exists (choose another file with --out)");
+  if (path == "-") {
+    scenario.erase("$schema");  // No schema file is written beside standard output.
+    fmt::print("{}", readable_json(scenario));
+    return exit_ok;
   }
+  if (!create_new_file(path, readable_json(scenario)))
+    refuse(path, "already exists (choose another file with --out)");
   fmt::print("wrote {}\n", path);
   provide_schema(std::filesystem::path(path).replace_filename(schema_file));
   if (is_example)

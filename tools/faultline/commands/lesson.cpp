@@ -1,7 +1,9 @@
 #include "tools/faultline/commands/lesson.hpp"
 
 #include <algorithm>
+#include <cstring>
 #include <filesystem>
+#include <ranges>
 
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
@@ -79,6 +81,23 @@ bool is_question(const std::string& text) {
          !find_other_store(head) && !word_meant(head, starter_names());
 }
 
+/// The presets that a question names in one or two words, each with its role in a chain.
+Json products_in(std::string question) {
+  std::ranges::replace_if(
+      question, [](char c) { return std::strchr("?,.:;/()'", c); }, ' ');
+  Json products = Json::object();
+  const auto words = split_at(question, ' ') | std::ranges::to<std::vector<std::string>>();
+  for (std::size_t i = 0; i < words.size(); ++i) {
+    if (is_one_of(in_lower_case(words[i]), {"elastic", "orchestrator"})) continue;  // Plain words.
+    const std::string pair = i + 1 < words.size() ? words[i] + "-" + words[i + 1] : words[i];
+    const Preset* preset = preset_of_service({{"preset", pair}});
+    if (preset == nullptr) preset = preset_of_service({{"preset", words[i]}});
+    if (const auto part = what_if::find_part(preset != nullptr ? preset->name : ""))
+      products[preset->name] = part->role;
+  }
+  return products;
+}
+
 }  // namespace
 
 bool asks_for_lesson(const CLI::App& command, const RunOptions& options) {
@@ -143,26 +162,18 @@ std::optional<int> answer_question(std::vector<std::string> words) {
   if (!is_question(question)) return std::nullopt;
   return become_script(course_script("ask.mjs", {{"program", os::program_path()},
                                                  {"question", question},
+                                                 {"products", products_in(question)},
                                                  {"options", std::vector(options, words.end())}}));
 }
 
 void suggest_lessons(std::vector<std::string> words) {
-  const std::vector<std::string> typed = words;
   std::erase_if(words, [](const std::string& word) {
     std::error_code error;
     return word.find_first_of(".:+") != std::string::npos || word.starts_with('/') ||
            std::filesystem::exists(word, error) || what_if::find_part(word) ||
            find_other_store(word) || word_meant(word, starter_names());
   });
-  // A setting or a metric is nearer to the question than the names of a chain's other parts.
-  if (words.empty() && !what_if::unknown_words().empty()) {
-    words = {what_if::unknown_words().back()};
-    for (const std::string& each : typed) {
-      for (const std::string_view link : split_at(each, '+')) {
-        if (link.find(words[0]) != std::string_view::npos) words[0] = link;
-      }
-    }
-  }
+  if (words.empty()) words = what_if::unknown_words();
   // The lab in a browser has the program without the course's scripts.
   if (words.empty() || !os::can_execute("node") ||
       !std::filesystem::exists(installed_file("course")))

@@ -27,7 +27,7 @@ int lessons_command(const std::vector<std::string>& words, const std::string& ca
 std::optional<int> answer_question(std::vector<std::string> words);
 
 /// Lists on standard error the lessons that match the unknown names among `words`, or else an
-/// unknown setting or metric.
+/// unknown configuration.
 void suggest_lessons(std::vector<std::string> words);
 
 }  // namespace faultline

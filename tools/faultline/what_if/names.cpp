@@ -103,7 +103,7 @@ double likeness(const std::string& word, const std::string& candidate) {
          (nearest(word, std::span(&candidate, 1)) ? 1 : 0);
 }
 
-/// Returns the main settings of the services that a name may mean. A lone store has the nearest.
+/// Returns the nearest settings, and the main ones of the services that a name may mean.
 std::string advice_for(const Json& scenario, const std::string& name,
                        const std::vector<std::string>& known) {
   const Json& services = member_at(scenario, {"services"});
@@ -117,7 +117,8 @@ std::string advice_for(const Json& scenario, const std::string& name,
   }
   constexpr std::size_t max_lists = 6;
   if (lists.empty() || lists.size() > max_lists) return nearest_three(name, known);
-  return fmt::format("{}; faultline models NAME lists all", fmt::join(lists, "; "));
+  return fmt::format("{}; {}; faultline models NAME lists all", nearest_three(name, known),
+                     fmt::join(lists, "; "));
 }
 
 /// The settings that a name may mean, each as "SERVICE.KEY" with its JSON pointer.
@@ -324,10 +325,8 @@ std::string resolve(const Json& scenario, const std::string& name, const std::st
     const std::string why = preset != nullptr ? why_not_modelled(*preset, key) : "";
     if (!why.empty()) throw BadValue(why);
   }
-  const std::string its_owner = owner_text(scenario, key);
-  if (!nearest(name, found.known) || !its_owner.empty()) unknown_words().push_back(key);
   throw BadValue(fmt::format("unknown setting \"{}\" ({}{})", name,
-                             advice_for(scenario, name, found.known), its_owner));
+                             advice_for(scenario, name, found.known), owner_text(scenario, key)));
 }
 
 Json assignments_of(const Json& scenario, const std::string& pointer, const Json& value) {

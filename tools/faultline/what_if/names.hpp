@@ -41,8 +41,7 @@ std::string resolve(const Json& scenario, const std::string& name, const std::st
 /// BadValue.
 Json assignments_of(const Json& scenario, const std::string& pointer, const Json& value);
 
-/// These settings and metrics were not found, and are no mere typing errors. A refusal names their
-/// lessons.
+/// These parts and configurations cannot be run. A refusal names their lesson.
 std::vector<std::string>& unknown_words();
 
 /// Returns "hosts" for the "nodes" of a sharded preset, and any other key unchanged.

@@ -145,7 +145,8 @@ std::vector<findings::Effect> effects_of(const Scenario& scenario) {
       const std::string setting = entry["settings"][0];
       const Json& value = member_at(settings, {setting});
       if (value.is_null() || value == member_at(entry, {"unless"}) ||
-          value != entry.value("is", value))
+          value != entry.value("is", value) ||
+          (entry.contains("of") && entry["of"] != member_at(settings, {"model"})))
         continue;
       const auto clause = [&](const char* key) {
         return fmt::format(fmt::runtime(string_at(entry, {key})), fmt::arg("name", service.name),

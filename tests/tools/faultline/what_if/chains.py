@@ -75,6 +75,18 @@ class Chains(ProgramCase):
             message, = text.split("\nThis lesson matches:\n")[0].splitlines()
             self.assertIn(remedy, message)
 
+    def test_a_gateway_takes_a_rate_and_says_what_its_limit_did(self):
+        for limit, finding in [("100/s", "No request exceeded"), ("100", "No request exceeded"),
+                               ("1/s", "gateway rejected")]:
+            text = output("run", f"gateway:limit={limit}+app", "--duration", "3s", "--no-report")
+            self.assertRegex(" ".join(text.split()), f"(?i){finding}.*each client on each node")
+        self.assertIn("rate_limiter", output("run", "gateway:limit=100/min+app", status=2))
+
+    def test_init_writes_a_chain_to_standard_output(self):
+        scenario = json.loads(output("init", "lb+app", "--out", "-"))
+        self.assertEqual(list(scenario["services"]), ["lb", "app"])
+        self.assertNotIn("$schema", scenario)
+
     def test_the_wiring_of_a_file_makes_it_a_chain_and_its_title_does_not(self):
         chain = written("app+redis+mysql")
         for name in chain["name"], "redis":

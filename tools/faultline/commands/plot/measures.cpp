@@ -73,7 +73,6 @@ PlotMeasure service_measure(const NamedMetric& named, const ServiceSettings& ser
                        what_if::nearest_three(options.of, collect(owners, &MetricOwner::name))));
   if (is_cost_metric(name)) known = cost_metrics();
   std::erase(known, name);
-  if (!nearest(name, known)) what_if::unknown_words().push_back(name);
   std::string owner;
   for (const Model* model : catalog()) {
     const Figures figures = model->figures(model->make_parameters().get());
