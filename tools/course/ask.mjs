@@ -1,29 +1,45 @@
-// `faultline "QUESTION"`: runs the lesson that answers a question, or says that none does.
+// `faultline "QUESTION"`: runs the nearest lesson, or compares the products that the question names.
+import {spawnSync} from 'node:child_process';
+
 import {watchOutput} from '../report/write.mjs';
 import {linesOf, readDeclined, readEntries} from './entries.mjs';
-import {distinctLessons, refusalOf, search} from './search.mjs';
+import {commandLine} from './portable.mjs';
+import {distinctLessons, lineOf, refusalOf, search} from './search.mjs';
 import {call} from './simulate.mjs';
 import {wrap} from './words.mjs';
 
 /**
- * @param {{program: string, course: string, question: string, options: string[]}} request
+ * @param {{program: string, course: string, question: string, options: string[],
+ *   products: Record<string, string>}} request
  * @returns {number} the exit status
  */
-function answer({program, course, question, options}) {
+function answer({program, course, question, options, products}) {
   const refusal = refusalOf(readDeclined(course), question);
   const {found, isAnswer} = search(refusal ? [] : readEntries(course), question);
-  const [best, ...others] = distinctLessons(found).slice(0, 3);
-  if (!isAnswer) {
-    const nearest = best ? ['', 'These lessons come nearest:', ...[best, ...others].flatMap(linesOf)] : [];
-    const text = refusal || 'No lesson clearly answers this question, so nothing was run.';
-    console.error([...wrap(text), ...nearest].join('\n'));
+  const lessons = distinctLessons(found);
+  const isValid = (/** @type {string[]} */ run) =>
+    spawnSync(...commandLine(program, ['validate', ...run])).status === 0;
+  const line = refusal ? [] : lineOf(question, products, isValid);
+  // "Kafka or RabbitMQ?" and "RF=2 or 3?" ask for a comparison, but "Redis before MySQL?" does not.
+  const side = `(${[...Object.keys(products).map((name) => name.slice(0, 4)), '\\d', 'QUORUM'].join('|')})`;
+  const choice = new RegExp(`compar|differ|${side}.{0,20}\\b(or|vs|versus|than)\\b.{0,9}${side}`, 'i');
+  const compares = line[0] === 'compare' && (!isAnswer || choice.test(question));
+  const words = compares ? line : isAnswer && ['run', ...(lessons.shift()?.name.split(' ') ?? [])];
+  /** @type {(title: string, lines: string[]) => string[]} */
+  const listed = (title, lines) => (lines.length > 0 ? ['', title, ...lines] : []);
+  const end = [
+    ...listed('To run what you named:', line[0] && !compares ? [`  faultline ${line.join(' ')}`] : []),
+    ...listed('If you meant another question:', lessons.slice(0, 2).flatMap(linesOf)),
+  ];
+  if (!words) {
+    const text = refusal || 'The search found no lesson on this, so nothing was run.';
+    console.error([...wrap(text), ...end].join('\n'));
     return 2;
   }
   const say = options.includes('--json') ? console.error : console.log;
-  say(`$ faultline run ${best.name}\n`);
-  const status = call(program, ['run', ...best.name.split(' '), ...options], 'inherit');
-  if (status < 2 && others.length > 0)
-    say(['', 'If you meant another question:', ...others.flatMap(linesOf)].join('\n'));
+  say(`$ faultline ${words.join(' ')}${compares ? '' : '  # the nearest lesson'}`);
+  const status = call(program, [...words, ...options], 'inherit');
+  if (status < 2 && end.length > 0) say(end.join('\n'));
   return status;
 }
 

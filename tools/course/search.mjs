@@ -1,7 +1,7 @@
-// Finds the lessons for some words, and decides whether the best one answers a question.
+// Finds the lessons for some words, and decides whether a question is on the course's subject.
 import {MiniSearch, stemmer} from '../report/full_text.mjs';
 
-/** @typedef {{questions: string[], summary: string, body: string}} Item */
+/** @typedef {{name: string, questions: string[], summary: string, body: string}} Item */
 
 const stopWords = new Set(
   `a about achieve actually advantage advantages affect also am an and any anyone apache
@@ -23,26 +23,35 @@ const stopWords = new Set(
   them then there these they this to too trade tradeoff tradeoffs traditional type types typically
   under understand understanding us use used useful using various ve versus vs walk was way ways
   we well what whats when where whether which while who whom why will with work works would yet
-  you your`.split(/\s+/),
+  you your always aren big dangerous enough ever his her let never now people pick risky
+  suddenly want worth wrong`.split(/\s+/),
 );
 
-/** One of a lesson's questions has to be this similar to the user's, on a scale from 0 to 1. */
-const minSimilarity = 0.58;
-/** The lesson may lack only this share of the user's words, by their weight. */
-const maxForeign = 0.4;
+/** A question is on the subject if a lesson asks one this similar, on a scale from 0 to 1. */
+const minSimilarity = 0.3;
+/** That lesson may lack only this share of the user's words, by their weight. */
+const maxForeign = 0.55;
+/** It is also on the subject if a word begins with one of these, which other fields hardly use. */
+const subject = `2pc autoscal back.?pressure bottleneck cach cdn circuit.break cluster consensus consistency
+  crdt data.?cent distributed downtime failover gossip health.?check idempot kafka latenc lineariz
+  load.?balanc message.queue microservice noisy outage overload p99 partition paxos quorum raft
+  rate.?limit replica retr[iy](?!ev) saga scalab shard throughput timeout traffic`.split(/\s+/);
 
 /** @type {(text: string) => string[]} */
 const wordsOf = (text) =>
-  (text.toLowerCase().match(/[a-z\d]+/g) ?? []).filter((word) => !stopWords.has(word));
+  (text.toLowerCase().match(/primary key|[a-z\d]+/g) ?? [])
+    .map((word) => word.replace(' ', '')) // A primary key has nothing to do with a leader.
+    .filter((word) => !stopWords.has(word));
 
 /** Each word of a group counts as the first. */
 const synonyms = new Map(
   [
     'leader master primary',
     'replica follower slave standby secondary',
-    'fail failure crash die dies died dead down',
+    'fail failure crash die dies died dead down offline',
     'node server instance machine host',
     'database db',
+    'region datacenter datacentre',
     'postgresql postgres',
     'lose loss lost',
     'slow performance fast faster slower speed',
@@ -52,6 +61,8 @@ const synonyms = new Map(
     'prevent mitigate stop',
     'guarantee preserve maintain',
     'multiple several',
+    'synchronous sync',
+    'asynchronous async',
   ].flatMap((group) => group.split(' ').map((word, _, [first]) => [stemmer(word), stemmer(first)])),
 );
 
@@ -83,7 +94,7 @@ const indexes = new WeakMap();
 /**
  * Returns the cosine similarity of the query and the item's nearest question. Rare words count more,
  * and those of no question most, because they point to a topic that the course lacks.
- * @type {(index: MiniSearch, query: string, item: Item) => number}
+ * @type {(index: MiniSearch, query: string, item: Item) => {fit: number, isClose: boolean}}
  */
 function similarity(index, query, {questions, summary, body}) {
   const weigh = (/** @type {string[]} */ stems) =>
@@ -94,14 +105,15 @@ function similarity(index, query, {questions, summary, body}) {
   const asked = [...new Set(stemsOf(query))];
   const weight = weigh(asked);
   const known = new Set(termsOf(`${questions} ${summary} ${body}`));
-  if (weigh(asked.filter((each) => !known.has(each))) > maxForeign * weight) return 0;
-  return Math.max(
+  const foreign = weigh(asked.filter((each) => !known.has(each))) / weight;
+  const fit = Math.max(
     ...questions.map((text) => {
       const terms = termsOf(text);
       const shared = weigh(asked.filter((each) => terms.includes(each)));
       return shared && shared / Math.sqrt(weight * weigh([...new Set(stemsOf(text))]));
     }),
   );
+  return {fit, isClose: fit >= minSimilarity && foreign <= maxForeign};
 }
 
 /**
@@ -116,38 +128,54 @@ export function search(items, query, mendsTypos = true) {
   const {terms, spelling} = indexes.get(items) ?? indexOf(items);
   indexes.set(items, {terms, spelling});
   const isKnown = (/** @type {string} */ word) => terms.search(word).length > 0;
-  const corrected = (/** @type {string} */ some) =>
-    wordsOf(some).map((word) => {
-      if (!mendsTypos || word.length < 6 || isKnown(word)) return word;
-      return spelling.autoSuggest(word, {fuzzy: 1, prefix: false})[0]?.terms[0] ?? word;
-    });
-  const words = corrected(query);
+  const words = wordsOf(query).map((word) => {
+    if (!mendsTypos || word.length < 6 || isKnown(word)) return word;
+    return spelling.autoSuggest(word, {fuzzy: 1, prefix: false})[0]?.terms[0] ?? word;
+  });
   const text = words.join(' ');
-  // In "What is X, and when is it useful?", the first part names the topic.
-  const topic = corrected(query.split(/[?.] |,? and (?=wh|how)/i)[0]).join(' ');
-  const fitOf = (/** @type {Item} */ item) =>
-    Math.max(
-      similarity(terms, text, item),
-      topic === text ? 0 : 0.8 * similarity(terms, topic, item),
-    );
-  const hits = terms.search(text, {boost: {questions: 1, summary: 0.5, body: 0.15}});
-  const ranked = hits
-    .filter(({score}, place) => place < 8 || score > 0.2 * hits[0].score)
-    .map(({id}) => items[id]);
-  // Among the first few, the item that asks the most similar question wins.
-  const [best] = ranked
-    .slice(0, 8)
-    .map((item, place) => ({
-      item,
-      fit: fitOf(item) - 0.02 * place,
-    }))
-    .sort((a, b) => b.fit - a.fit);
-  const isAnswer = best?.fit >= minSimilarity;
+  // A lesson goes before a design or an incident, unless the query asks for one.
+  const lesser = /\b(design|incident|20\d\d)/i.test(query) ? /^$/ : /^(designs|incidents)\//;
+  const boostDocument = (/** @type {number} */ id) => (lesser.test(items[id].name) ? 0.55 : 1);
+  const hits = terms.search(text, {boost: {questions: 1, summary: 0.5, body: 0.15}, boostDocument});
+  const ranked = hits.filter(({score}, place) => place < 8 || score > 0.2 * hits[0].score);
+  // Among the first few, an item gains by asking a similar question.
+  const first = ranked.slice(0, 8).map(({id, score}) => {
+    const {fit, isClose} = similarity(terms, text, items[id]);
+    return {id, isClose, merit: fit * boostDocument(id) + score / hits[0].score};
+  });
+  const [best] = first.sort((a, b) => b.merit - a.merit);
+  const hasTerm = new RegExp(`\\b(${subject.join('|')})`).test(text);
   return {
-    found: isAnswer ? [...new Set([best.item, ...ranked])] : ranked,
+    found: [...new Set([...first, ...ranked].map(({id}) => items[id]))],
     unknown: words.filter((word) => !isKnown(word)),
-    isAnswer,
+    isAnswer: best !== undefined && (hasTerm || best.isClose),
   };
+}
+
+/**
+ * Returns the command for the products of a question, with its settings and its fault, or nothing.
+ * @param {string} question
+ * @param {Record<string, string>} products  Only those with the role of the first are compared.
+ * @param {(run: string[]) => boolean} isValid
+ */
+export function lineOf(question, products, isValid) {
+  const roles = Object.values(products);
+  let sides = Object.keys(products).filter((name) => products[name] === roles[0]);
+  const text = question.replace(/\b(RF|replication factor)( of)? ?=? ?(?=\d)/gi, 'RF=');
+  const spelled = text.replace(/(\w+=)(\w+) (?:or|vs|to) (\d+|all)\b/g, '$1$2 $1$3');
+  const settings = [...new Set(spelled.match(/\b(\w+=\w+|ONE|(LOCAL_|EACH_)?QUORUM|ALL)\b/g))];
+  // Each value of a setting makes a side. The consistency levels have no key.
+  const keyOf = (/** @type {string} */ setting) => /^\w+=/.exec(setting)?.[0] ?? '';
+  for (const key of new Set(settings.map(keyOf).sort())) {
+    const values = settings.filter((each) => keyOf(each) === key);
+    const longer = sides.flatMap((side) => values.map((v) => side + (/:/.test(side) ? ',' : ':') + v));
+    if (longer.every((side) => isValid([side]))) sides = longer;
+  }
+  const [fails, leads] = ['fail', 'leader'].map((word) => stemsOf(question).includes(word));
+  const crash = fails ? ['--crash', leads ? 'leader' : '1'] : [];
+  const named = /network partition|split.brain/i.test(question) ? ['--partition', 'minority'] : crash;
+  const fault = named.length > 0 && sides.every((side) => isValid([side, ...named])) ? named : [];
+  return sides.length > 0 ? [sides.length > 1 ? 'compare' : 'run', ...sides, ...fault] : [];
 }
 
 /** @type {(declined: string[], query: string) => string} The reply, if it asks for one of them. */

@@ -182,12 +182,19 @@ class Questions(ProgramCase):
         question = "what does the replication factor cost in writes?"
         for words in [question], ["run", question], question.split():
             done = call(*words)
-            self.assertRegex(done.stdout, r"\A\$ faultline run quorum/replication-factor\n")
+            self.assertRegex(done.stdout, r"\A\$ faultline run quorum/replication-factor  # the "
+                                          r"nearest lesson\n.*\?\n")
             self.assertRegex(done.stdout, r"3 replicas +40 %")
             self.assertEqual(done.stdout.split("If you meant")[1].count("  faultline run "), 2)
 
-    def test_a_weak_match_or_a_typing_error_runs_nothing(self):
-        for words, message in ((["What is a primary key?"], "No lesson clearly answers"),
+    def test_a_question_about_products_runs_them_or_offers_to(self):
+        self.assertRegex(output("Kafka or RabbitMQ?"), r"\A\$ faultline compare kafka rabbitmq\n")
+        self.assertIn("  faultline run postgres --crash leader\n",
+                      output("What happens when the PostgreSQL primary dies?"))
+        self.assertNotIn("mysql", call("Who is the orchestrator of an opera?", status=2).stderr)
+
+    def test_a_question_off_the_subject_or_a_typing_error_runs_nothing(self):
+        for words, message in ((["What is a primary key?"], "found no lesson on this"),
                                (["rnu", "postgres"], "unknown command"),
                                (["run", "my file.json"], "my file.json"),
                                (["run", "my file.jsn"], "my file.jsn")):
@@ -201,9 +208,16 @@ class Questions(ProgramCase):
 
     def test_a_refused_word_leads_to_its_lesson(self):
         for word, lesson in (("dns+lb+app", "dns/"), ("app:http1", "connections/head-of-line"),
-                             ("kafka:at_least_once", "consumer_groups/semantics"),
-                             ("app+memcached:partitioner=modulo+postgres", "cache/add-node")):
+                             ("kafka:at_least_once", "consumer_groups/semantics")):
             self.assertIn("faultline run " + lesson, call("run", word, status=2).stderr)
+
+    def test_an_error_about_a_setting_or_a_file_recommends_no_lesson(self):
+        for words, message in ((["app:queue_limit=3"], "nearest: queue"),
+                               (["cache/stampede", "--load", "2x", "--set", "herd=1"], "nearest:"),
+                               (["stampede.json"], "no such file")):
+            error = call("run", *words, status=2).stderr
+            self.assertIn(message, error)
+            self.assertNotIn("faultline run", error)
 
 
 if __name__ == "__main__":

@@ -6,7 +6,7 @@ import {test} from 'node:test';
 
 import {findLesson, hasTable} from '../../../tools/course/command.mjs';
 import {readEntries} from '../../../tools/course/entries.mjs';
-import {firstOfEach, search} from '../../../tools/course/search.mjs';
+import {firstOfEach, lineOf, search} from '../../../tools/course/search.mjs';
 
 const course = join(import.meta.dirname, '../../../scenarios');
 const entries = readEntries(course);
@@ -40,6 +40,42 @@ test('a question gets its lesson, despite other words and typos', () => {
 test('a question that only shares words with a lesson gets no answer', () => {
   for (const query of ['What is a primary key?', 'How do I list all keys in Redis?', 'Design Uber', ''])
     assert.equal(search(entries, query).isAnswer, false, query);
+});
+
+test('nearly all other questions on the subject get their lesson, and the rest get none', () => {
+  const text = readFileSync(join(import.meta.dirname, 'asked.txt'), 'utf8');
+  const missed = [...text.matchAll(/^([^#].*?): (.*)/gm)].filter(([, lesson, question]) => {
+    const {found, isAnswer} = search(entries, question);
+    return lesson === '-' ? isAnswer : !isAnswer || !new RegExp(lesson).test(found[0].name);
+  });
+  assert.ok(missed.length <= 5, missed.map(([line]) => line).join('\n'));
+});
+
+test('a lesson goes before a design or an incident, unless the query asks for one', () => {
+  for (const [query, folder] of [
+    ['How does a rate limiter work?', 'rate_limiter/'],
+    ['Design a rate limiter', 'designs/'],
+    ['URL shortener', 'designs/'],
+    ['Why do retries make an outage worse?', 'microservice/'],
+    ['sync vs async', 'replication/'],
+    ['What happened at GitHub in 2018?', 'incidents/'],
+  ])
+    assert.match(search(entries, query).found[0].name, new RegExp(`^${folder}`), query);
+});
+
+test('the products, settings and fault of a question become a command', () => {
+  const isValid = ([side]) => !side.includes('x=');
+  for (const [question, products, line] of [
+    ['Kafka or RabbitMQ?', {kafka: 'broker', rabbitmq: 'broker'}, 'compare kafka rabbitmq'],
+    [
+      'Does Cassandra with RF 2 or 3 survive a dead node at QUORUM?',
+      {cassandra: 'store'},
+      'compare cassandra:QUORUM,RF=2 cassandra:QUORUM,RF=3 --crash 1',
+    ],
+    ['Postgres with x=1 behind nginx?', {postgres: 'store', nginx: 'front'}, 'run postgres'],
+    ['What if the leader dies?', {}, ''],
+  ])
+    assert.equal(lineOf(question, products, isValid).join(' '), line);
 });
 
 test('questions.txt names only lessons, and has other questions for each', () => {

@@ -328,7 +328,7 @@ describe('in the browser', () => {
       await page.keyboard.press('Enter');
     };
     await ask('What is a primary key?');
-    await page.getByText('No lesson clearly answers').waitFor();
+    await page.getByText('found no lesson on this').waitFor();
     await ask('what happens when a popular key expires?');
     await page.locator('.prediction', {hasText: 'Cache stampede'}).waitFor();
     assert.equal(await page.locator('.prediction .runners-up button').count(), 2);

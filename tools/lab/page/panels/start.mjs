@@ -38,12 +38,12 @@ async function openCopy(file) {
   await openDesign({text: await file.text()}, file.name);
 }
 
-/** @type {(question: string) => Promise<void>} It opens only a lesson that clearly answers. */
+/** @type {(question: string) => Promise<void>} It opens the nearest lesson on the subject. */
 async function answer(question) {
   const {found, isAnswer, refusal} = search(question, false);
   if (!isAnswer) {
     /** @type {HTMLElement | null} */ (document.querySelector('.gallery-card'))?.focus();
-    throw new Error(refusal || 'No lesson clearly answers this, so nothing was opened.');
+    throw new Error(refusal || 'The search found no lesson on this, so nothing was opened.');
   }
   const others = found.slice(1, 3).map((entry) => ({
     title: entry.label.split('. ')[0],
