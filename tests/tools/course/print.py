@@ -191,6 +191,8 @@ class Questions(ProgramCase):
         self.assertRegex(output("Kafka or RabbitMQ?"), r"\A\$ faultline compare kafka rabbitmq\n")
         self.assertIn("  faultline run postgres --crash leader\n",
                       output("What happens when the PostgreSQL primary dies?"))
+        self.assertRegex(output("Redis in front of Postgres: write-through or write-back?"),
+                         r"\A\$ faultline run cache/")
         self.assertNotIn("mysql", call("Who is the orchestrator of an opera?", status=2).stderr)
 
     def test_a_question_off_the_subject_or_a_typing_error_runs_nothing(self):
