@@ -1,6 +1,7 @@
 // The tables with all metrics of a run or of its trials.
 #include <map>
 
+#include "sim/check/history/operation.hpp"
 #include "sim/findings/page_parts.hpp"
 #include "sim/findings/topics.hpp"
 #include "sim/scenario/schema/metric_names.hpp"
@@ -51,6 +52,13 @@ Table workload_table(const Summary& run, const std::vector<const Workload*>& wor
     add_parts(workload->all().tenants);
   }
   return with_metrics(std::move(table), rows);
+}
+
+bool is_endpoint(const Requests& kind) {
+  for (std::size_t i = 0; i < operation_kinds; ++i) {
+    if (kind.name == name_of(static_cast<OperationKind>(i))) return false;
+  }
+  return true;
 }
 
 Table endpoint_table(const Summary& run, const Workload& workload) {
@@ -224,7 +232,8 @@ Tables phase_tables(const Summary& run) {
     if (run.phases.size() >= 2) tables.push_back(workload_table(run, {each}));
     const auto& kinds = each->all().kinds;
     if (kinds.size() > 1)
-      tables.push_back((kinds.front().goodput.known() ? endpoint_table : kind_table)(run, *each));
+      tables.push_back(
+          (std::ranges::any_of(kinds, is_endpoint) ? endpoint_table : kind_table)(run, *each));
   }
   if (!idle.empty())
     tables[0].notes.push_back("No operations after the warm-up: " + wording::listed(idle) + ".");
