@@ -7,7 +7,7 @@ import {assignmentsBetween, edited} from './edit.mjs';
 import {InputError} from './errors.mjs';
 import {chartOf, rowsOf, runsIn} from './experiment.mjs';
 import {needsSeries} from './metrics.mjs';
-import {hasOwners, plain, proseOf} from './sections.mjs';
+import {asPointer, hasOwners, plain, proseOf, readScenario} from './sections.mjs';
 import {execute, inTemporaryFolder, simulateAll} from './simulate.mjs';
 import {splitRow, valueOf} from './table.mjs';
 import {slowMark} from './words.mjs';
@@ -22,16 +22,6 @@ import {slowMark} from './words.mjs';
 
 /** A page may come from anyone, so it must not load plug-ins or write files. */
 const forbiddenOption = /^-(?!-(set|seed|trials|scale|no-history)(=|$))/;
-
-/** A file that only the program can read counts as empty. @param {string} file */
-function readScenario(file) {
-  try {
-    return JSON.parse(readFileSync(file, 'utf8'));
-  } catch (error) {
-    if (error instanceof SyntaxError) return {};
-    throw error;
-  }
-}
 
 /**
  * The program says which JSON pointers a name such as R or an option such as --load stands for.
@@ -150,7 +140,8 @@ export async function pageOf(request) {
     .find((word) => forbiddenOption.test(word));
   if (option) throw new InputError(`${path}: a table cannot use ${option} (remove it)`);
   const edit = await editOf(request, section.experiments);
-  const button = section.changes.find((each) => `${each.set}` === `${set}` && edit[each.run[0]]);
+  const typed = (/** @type {string} */ file) => edit[file] && `${set.map((s) => asPointer(file, s))}`;
+  const button = section.changes.find((each) => `${each.set}` === typed(each.run[0]));
   const planned = section.experiments.map((each) => edited(each, edit, button));
   const isIgnored = set.length > 0 && runsIn(section.experiments).every(([file]) => !edit[file]);
   const experiments = await simulated(request, planned);

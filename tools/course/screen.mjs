@@ -1,6 +1,6 @@
 // A lesson's page as the lines of a terminal.
 import {readEntries} from './entries.mjs';
-import {successors} from './study_path.mjs';
+import {successorOf} from './study_path.mjs';
 import {screenWidth, wrap} from './words.mjs';
 
 /** @type {(rows: string[][], isText?: boolean) => string[]} Wraps the header, then wide cells. */
@@ -33,8 +33,7 @@ function layOut(rows, isText = false) {
 /** @type {(page: import('./lesson.mjs').LessonPage, course: string) => string[]} */
 export function screenOf({id, question, answer, blocks, others}, course) {
   const next =
-    id.startsWith(`${course}/`) &&
-    successors(course, readEntries(course))(id.slice(course.length + 1));
+    id.startsWith(`${course}/`) && successorOf(readEntries(course), id.slice(course.length + 1));
   return [
     ...[question, answer].flatMap((text) => (text ? wrap(text) : [])),
     ...blocks.flatMap(({text = '', rows, chart}) => [

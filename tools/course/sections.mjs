@@ -137,12 +137,34 @@ function hiddenMetrics(experiment, chosen) {
   return [...metrics.keys()].filter((m) => shown && !shown.includes(m));
 }
 
-const ownerPattern = /^\/(?:services|workloads)\/([^/=]+)\//;
+/** A file that only the program can read counts as empty. @param {string} file */
+export function readScenario(file) {
+  try {
+    return JSON.parse(readFileSync(file, 'utf8'));
+  } catch (error) {
+    if (error instanceof SyntaxError) return {};
+    throw error;
+  }
+}
+
+/** @type {Record<string, string | undefined>} */
+const shortNames = {R: 'read_quorum', W: 'write_quorum', load: 'arrivals/poisson', keys: 'keys/count'};
+
+/** @type {(file: string, setting: string) => string} The lab needs `db.acks=1` as a JSON pointer. */
+export function asPointer(file, setting) {
+  const [, named, key, value] = /^(?:([^/=.]+)\.)?(\w+)=(.*)/.exec(setting) ?? [];
+  if (!key || /^(duration|warmup)=/.test(setting)) return key ? `/${setting}` : setting;
+  const {services = {}, workloads = {}} = readScenario(file);
+  const owner = named ?? Object.keys(/^(load|keys)$/.test(key) ? workloads : services)[0];
+  return `/${owner in workloads ? 'workloads' : 'services'}/${owner}/${shortNames[key] ?? key}=${value}`;
+}
+
+const ownerPattern = /(?<=^\/(?:services|workloads)\/)[^/=]+(?=\/)|^[^/=.]+(?=\.\w+=)/;
 
 /** @type {(file: string, set: string[]) => boolean} Has it the services and workloads they set? */
 export const hasOwners = (file, set) =>
   set
-    .flatMap((each) => ownerPattern.exec(each)?.[1] ?? [])
+    .flatMap((each) => ownerPattern.exec(each)?.[0] ?? [])
     .every((name) => readFileSync(file, 'utf8').includes(`"${name}":`));
 
 /**
@@ -156,13 +178,13 @@ function readChanges(paragraphs, runs, course) {
   const sentences = paragraphs.flatMap((text) => text.split(/(?<=\.) (?=(?:[^.`]|`[\w-]+\.json`)*`--set )/));
   for (const sentence of sentences) {
     for (const [code] of sentence.matchAll(/`--set .*?`/g)) {
-      const own = words(code.slice(1, -1)).filter((word) => word.startsWith('/'));
+      const own = words(code.slice(1, -1)).filter((word) => /^[^-].*=/.test(word));
       const earlier = sentence.startsWith('Add ') ? changes.at(-1) : undefined;
-      const set = [...(earlier?.set ?? []), ...own];
       const [file] = /[\w-]+\.json/.exec(sentence) ?? [];
       const run = earlier?.run ?? runs.find(([path]) =>
-        file ? path.endsWith(`/${file}`) : hasOwners(join(course, path), set),
+        file ? path.endsWith(`/${file}`) : hasOwners(join(course, path), own),
       ) ?? runs[0];
+      const set = [...(earlier?.set ?? []), ...own.map((each) => asPointer(join(course, run[0]), each))];
       const note = sentence
         .replace(code, '\n')
         .replace(/^(Try |Add |With )?\n[:.,]? */, '')

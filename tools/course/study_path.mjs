@@ -42,22 +42,10 @@ export function entriesOfWeek({topics}, entries) {
 }
 
 /**
- * A lesson of the study path leads to the next one. Any other leads on through its page, and then
- * back to the path.
- * @type {(course: string, entries: Entry[]) => (id: string) => Entry | undefined}
+ * A lesson leads to the next one of its page, so the last lesson of a topic has no successor.
+ * @type {(entries: Entry[], id: string) => Entry | undefined}
  */
-export function successors(course, entries) {
-  const path = firstOfEach(
-    readWeeks(course).flatMap((week) => entriesOfWeek(week, entries)),
-    'id',
-  );
-  const all = firstOfEach(entries, 'id');
-  return (id) => {
-    const after = (/** @type {Entry[]} */ list) =>
-      list[list.findIndex((each) => each.id === id) + 1];
-    if (path.some((each) => each.id === id)) return after(path);
-    const folder = id.split('#')[0];
-    const last = path.findLastIndex((each) => each.folder === folder);
-    return after(all)?.folder === folder || last < 0 ? after(all) : path[last + 1];
-  };
+export function successorOf(entries, id) {
+  const page = firstOfEach(entries, 'id').filter(({folder}) => folder === id.split('#')[0]);
+  return page[page.findIndex((each) => each.id === id) + 1];
 }

@@ -4,7 +4,7 @@ import {join} from 'node:path';
 
 import {readDeclined, readEntries} from '../../course/entries.mjs';
 import {readSections, unlinked} from '../../course/sections.mjs';
-import {entriesOfWeek, readWeeks, successors} from '../../course/study_path.mjs';
+import {entriesOfWeek, readWeeks, successorOf} from '../../course/study_path.mjs';
 import {messageOf} from '../shared/errors.mjs';
 import {data} from './gallery.mjs';
 
@@ -53,14 +53,14 @@ export function readCourse(course = join(data, 'scenarios')) {
     ),
   };
   const entries = attempt(() => readEntries(course)) ?? [];
-  const nextOf = entries.length > 0 ? attempt(() => successors(course, entries)) : undefined;
+  const weeks = entries.length > 0 ? attempt(() => readWeeks(course)) : undefined;
   return {
     ...pages,
-    weeks: (nextOf ? readWeeks(course) : []).map((week) => ({
+    weeks: (weeks ?? []).map((week) => ({
       title: week.title,
       ids: entriesOfWeek(week, entries).map(({id}) => id),
     })),
-    entries: entries.map((entry) => ({...entry, next: nextOf?.(entry.id)?.id})),
+    entries: entries.map((entry) => ({...entry, next: successorOf(entries, entry.id)?.id})),
     declined: attempt(() => readDeclined(course)) ?? [],
     problems: [...problems],
   };
