@@ -121,7 +121,8 @@ function Contents({title, kind}) {
       const wrong = problems.value.some(({pointer = ''}) =>
         isWithin(pointer, pointerOf([list, name])),
       );
-      const given = spikeIn([list, name])?.label ?? item.label;
+      const spike = spikeIn([list, name]);
+      const given = item.label ?? (spike && `spike ×${spike.factor}`);
       const label = isEvent
         ? labelOf(given ?? kindsOf(list).find((key) => key in item) ?? kind)
         : name;
