@@ -136,7 +136,8 @@ export function edited(experiment, edit, {label, from, run: opened} = {}) {
     .sort((a, b) => a.rank.map((own, i) => own - b.rank[i]).find(Boolean) ?? 0);
   if (!start) return experiment;
   const [{set, scenario}] = start.cells.flatMap(({run}) => (run && edit[run[0]]) ?? []);
-  const name = label ?? (labelOf(set, scenario) || 'the same settings');
+  const name =
+    label ?? (labelOf(set, scenario) || (set.length ? 'edited' : 'the same settings'));
 
   /** @type {(cell: Cell) => Cell} */
   const changed = ({run, ...cell}) =>

@@ -27,15 +27,17 @@ const stopWords = new Set(
   suddenly want worth wrong`.split(/\s+/),
 );
 
-/** A question is on the subject if a lesson asks one this similar, on a scale from 0 to 1. */
-const minSimilarity = 0.3;
-/** That lesson may lack only this share of the user's words, by their weight. */
-const maxForeign = 0.55;
+/**
+ * A question is on the subject if a lesson asks one this similar, on a scale from 0 to 1. Half of
+ * the share of the user's words that the lesson lacks is taken off.
+ */
+const minSimilarity = 0.35;
 /** It is also on the subject if a word begins with one of these, which other fields hardly use. */
-const subject = `2pc autoscal back.?pressure bottleneck cach cdn circuit.break cluster consensus consistency
-  crdt data.?cent distributed downtime failover gossip health.?check idempot kafka latenc lineariz
-  load.?balanc message.queue microservice noisy outage overload p99 partition paxos quorum raft
-  rate.?limit replica retr[iy](?!ev) saga scalab shard throughput timeout traffic`.split(/\s+/);
+const subject = `2pc autoscal back.?pressure bottleneck cach cdn circuit.break cluster consensus
+  consistency crdt data.?cent deploy distributed dns downtime failover gossip health.?check idempot
+  kafka latenc lineariz load.?balanc message.queue microservice noisy outage overload p99 partition
+  paxos quorum raft rate.?limit replica retr[iy](?!ev) saga scalab shard throughput timeout
+  traffic`.split(/\s+/);
 
 /** @type {(text: string) => string[]} */
 const wordsOf = (text) =>
@@ -113,7 +115,7 @@ function similarity(index, query, {questions, summary, body}) {
       return shared && shared / Math.sqrt(weight * weigh([...new Set(stemsOf(text))]));
     }),
   );
-  return {fit, isClose: fit >= minSimilarity && foreign <= maxForeign};
+  return {fit, isClose: fit - foreign / 2 >= minSimilarity};
 }
 
 /**
@@ -162,10 +164,11 @@ export function lineOf(question, products, isValid) {
   const roles = Object.values(products);
   let sides = Object.keys(products).filter((name) => products[name] === roles[0]);
   const text = question.replace(/\b(RF|replication factor)( of)? ?=? ?(?=\d)/gi, 'RF=');
-  const spelled = text.replace(/(\w+=)(\w+) (?:or|vs|to) (\d+|all)\b/g, '$1$2 $1$3');
-  const settings = [...new Set(spelled.match(/\b(\w+=\w+|ONE|(LOCAL_|EACH_)?QUORUM|ALL)\b/g))];
+  const spelled = text.replace(/(\w+=)(\S+) (?:or|vs|to) (\d[\w.%/]*\w|\d|all)/g, '$1$2 $1$3');
+  const setting = /\b(\w+=\w+(\.\d\w*)?(%|\/s)?|ONE|(LOCAL_|EACH_)?QUORUM|ALL)(?!\w)/g;
+  const settings = [...new Set(spelled.match(setting))];
   // Each value of a setting makes a side. The consistency levels have no key.
-  const keyOf = (/** @type {string} */ setting) => /^\w+=/.exec(setting)?.[0] ?? '';
+  const keyOf = (/** @type {string} */ word) => /^\w+=/.exec(word)?.[0] ?? '';
   for (const key of new Set(settings.map(keyOf).sort())) {
     const values = settings.filter((each) => keyOf(each) === key);
     const longer = sides.flatMap((side) => values.map((v) => side + (/:/.test(side) ? ',' : ':') + v));

@@ -40,6 +40,13 @@ const inForce = (scenario, asRun, pointer) =>
     ? asRun.topology?.host?.cores
     : undefined);
 
+/** @type {(mix: Record<string, number>) => string} */
+function writesOf(mix) {
+  const all = Object.values(mix).reduce((a, b) => a + b, 0);
+  const isPlain = all > 0 && all === (mix.get ?? 0) + (mix.put ?? 0);
+  return isPlain ? setTo('writes', `${amount((100 * (mix.put ?? 0)) / all)}%`) : 'another mix';
+}
+
 /**
  * It is empty if the setting has no value.
  * @type {(scenario: Json, asRun: Json, pointer: string, value?: any) => string}
@@ -49,8 +56,8 @@ function nameOf(scenario, asRun, pointer, value = inForce(scenario, asRun, point
   if (value === undefined || value === null) return '';
   if (key === 'acks' && value >= 0 && /^mongodb/.test(scenario.services?.[owner]?.preset)) return `w: ${value + 1}`;
   if (key === 'mix' && /\/(get|put)$/.test(pointer)) {
-    const mix = {...inForce(scenario, asRun, pointer.slice(0, -4)), [pointer.slice(-3)]: value};
-    return setTo('writes', `${amount((100 * (mix.put ?? 0)) / Object.values(mix).reduce((a, b) => a + b))}%`);
+    const mix = inForce(scenario, asRun, pointer.slice(0, -4));
+    return writesOf({...mix, [pointer.slice(-3)]: value});
   }
   const isNested = [value].flat().some((each) => each?.constructor === Object);
   return isNested ? `other ${parameterName({pointer, name: pointer})}` : setTo(pointer, [value].flat().join(' + '));
@@ -68,6 +75,7 @@ function eventName(entry, scenario, asRun) {
       const grows =
         /\/(shards|nodes|hosts)$/.test(pointer) && own === inForce(scenario, asRun, pointer) + 1;
       if (grows || own?.hot_key) return grows ? oneMore(pointer, own) : 'hot key';
+      if (pointer.endsWith('/mix')) return writesOf(Object(own));
       return leavesOf(own).map((leaf) =>
         nameOf(scenario, asRun, pointer + leaf, valueAt(own, leaf)),
       );
@@ -75,6 +83,7 @@ function eventName(entry, scenario, asRun) {
     return distinct(names).join(', ');
   }
   const sides = [value?.target ?? value?.between ?? value?.service ?? value].flat();
+  if (!kind || sides.some((side) => side?.constructor === Object)) return kind || 'incomplete';
   const target = sides.filter((side) => `${side}` !== 'rest').map((side) => [side].flat().join(' + '));
   const isZone = value?.disk && /^[^/]+\/\D/.test(target[0]) && !scenario.services?.[target[0].split('/')[0]];
   const words = isZone ? 'loss of zone' : (/** @type {Json} */ (wording.events)[kind] ?? `${kind} of`);
@@ -108,9 +117,19 @@ function eventsApart(own, other, asRun) {
     some.filter(({phrase}) => others.every((each) => each.phrase !== phrase)),
   );
   if (added.length > 0) return added.map(({phrase}) => phrase);
+  // An event that both have may differ in its strength.
+  const stronger = mine.flatMap(({entry, phrase}) => {
+    const twin = theirs.find((each) => each.phrase === phrase)?.entry;
+    return leavesOf(entry)
+      .filter((leaf) => `${valueAt(entry, leaf)}` !== `${valueAt(twin, leaf)}`)
+      .map((leaf) => setTo(pathOf(leaf).at(-1) ?? '', valueAt(entry, leaf)));
+  });
+  if (lacking.length === 0) return stronger;
+  const variesLoad = mine.some(({entry}) => Object.keys(entry.set ?? {}).some(setsLoad));
   return lacking.map(({kind, entry, name, phrase}) => {
     const [pointer] = Object.keys(entry.set ?? {});
     if (mine.some((each) => each.name === name || entry.set && pointer in (each.entry.set ?? {}))) return `without ${phrase}`;
+    if (pointer && variesLoad && setsLoad(pointer)) return `without ${phrase}`;
     if (!pointer) return kind === 'fault' && mine.length === 0 ? 'no faults' : `no ${name}`;
     return setsLoad(pointer) ? 'steady load' : (name !== 'hot key' && nameOf(own, asRun, pointer)) || `no ${name}`;
   });
@@ -135,7 +154,9 @@ export function labelBetween(own, other, asRun = {}) {
   if (parts.length > 0) omit(/\/(upstream|target|endpoints)\b/);
   const [joins, copies] = ['/joins_at', '/copies'].map((end) => pointers.find((each) => each.endsWith(end)));
   if (joins && copies && valueAt(own, joins)) {
-    return `${oneMore(copies, valueAt(own, copies))} at ${amount(secondsOf(valueAt(own, joins), 0))} s`;
+    const at = amount(secondsOf(valueAt(own, joins), 0));
+    names.push(`${oneMore(copies, valueAt(own, copies))} at ${at} s`);
+    omit(/\/copies$/);
   }
   if (!joins) names.push(...parts.map((name) => `${mine.includes(name) ? 'with' : 'without'} ${name}`));
   const [regions, otherRegions] = [own, other].map(({topology}) =>
@@ -174,6 +195,7 @@ export function labelOf(edit, base = {}, asRun = {}) {
   for (const assignment of edit) {
     const [pointer, typed] = assignment.split(/=(.*)/s);
     const path = pathOf(pointer);
+    if (path.some((key) => key in Object.prototype)) continue;
     const parent = path
       .slice(0, -1)
       .reduce((owner, key) => (owner[key] = Object(owner[key])), edited);

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import {readFileSync} from 'node:fs';
 import {after, before, test} from 'node:test';
 
-import {labelOf} from '../../../tools/lab/page/labels.mjs';
+import {labelOf} from '../../../tools/report/edits.mjs';
 import {closeBrowser, openPage, startLab, withState} from './lab.mjs';
 
 let lab;
@@ -77,10 +77,15 @@ test('an edit is named by its new value', () => {
     ['spike to 6,000/s at 4 s for 2 s', changes(load('4s', '6000/s'), load('6s', '200/s'))],
     ['600 requests/s at 4 s', changes(load('4s', '600/s')), '/duration=90s'],
     ['75 % writes at 4 s', changes({at: '4s', set: {'/workloads/users/mix/put': 9}})],
+    ['100 % writes at 4 s', changes({at: '4s', set: {'/workloads/users/mix': {put: 1}}})],
     ['', '/name=other'],
+    ['', '/services/__proto__/probe=1'],
   ]) {
     assert.equal(labelOf(edit, base), expected);
   }
+  assert.equal({}.probe, undefined);
+  const slow = {faults: [{at: '1s', slow: {target: 'db/0', factor: 5}}]};
+  assert.equal(labelOf(['/faults/0/slow/factor=20'], slow), 'factor 20');
 });
 
 test("the guide's step 4 saves a chart of 4 cores and 8 cores", async () => {

@@ -88,7 +88,8 @@ Json products_in(std::string question) {
   Json products = Json::object();
   const auto words = split_at(question, ' ') | std::ranges::to<std::vector<std::string>>();
   for (std::size_t i = 0; i < words.size(); ++i) {
-    if (is_one_of(in_lower_case(words[i]), {"elastic", "orchestrator"})) continue;  // Plain words.
+    // These are plain words, as in "my SQL query".
+    if (is_one_of(in_lower_case(words[i]), {"elastic", "orchestrator", "my"})) continue;
     const std::string pair = i + 1 < words.size() ? words[i] + "-" + words[i + 1] : words[i];
     const Preset* preset = preset_of_service({{"preset", pair}});
     if (preset == nullptr) preset = preset_of_service({{"preset", words[i]}});

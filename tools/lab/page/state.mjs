@@ -70,7 +70,9 @@ export const assignments = computed(() => {
   const all = appliedChange.value?.set ?? assignmentsBetween(opened, scenario.value, true);
   return all.filter((each) => !/^\/(name|description|expect)\b/.test(each));
 });
-export const variants = computed(() => variantsOf(text.value, comparison.value, assignments.value));
+export const variants = computed(() =>
+  variantsOf(text.value, comparison.value, assignments.value, parse(file.value?.text ?? '')),
+);
 export const hasOwnEdits = computed(() => isEdited.value && text.value !== suggestedText.value);
 export const hasUnsavedWork = computed(() => hasOwnEdits.value || displaced.value.length > 0);
 export const readsFiles = computed(() => /"(overlay|trace|platform)"|empirical/.test(text.value));

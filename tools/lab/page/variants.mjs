@@ -1,7 +1,7 @@
 // The scenarios that run side by side, under the same load and faults.
 import {assignmentsBetween} from '../../course/edit.mjs';
 import {isObject, parse, same} from './editor/text.mjs';
-import {labelOf} from './labels.mjs';
+import {labelOf} from '../../report/edits.mjs';
 
 /**
  * @typedef {object} StoreComparison  A store as CP and as AP.
@@ -106,8 +106,12 @@ function pinnedUnder(scenario, pinned, isLesson) {
   };
 }
 
-/** @type {(text: string, comparison: Comparison | null, assignments?: string[]) => Variant[]} */
-export function variantsOf(text, comparison, assignments = []) {
+/**
+ * `assignments` turn the scenario that was `opened` into `text`.
+ * @type {(text: string, comparison: Comparison | null, assignments?: string[], opened?: any) =>
+ *   Variant[]}
+ */
+export function variantsOf(text, comparison, assignments = [], opened = undefined) {
   const scenario = comparison && /** @type {any} */ (parse(text));
   const alone = [{label: 'Now', detail: '', text}];
   if (!comparison || !scenario) return alone;
@@ -123,7 +127,7 @@ export function variantsOf(text, comparison, assignments = []) {
       (base && (each.startsWith('/topology') || clientSettings.test(each.split(/[/=]/)[3])));
     const set = comparison.labels ? edits.filter(isOwn) : [];
     return [
-      {label: set.length > 0 ? `${own}, but ${labelOf(set, base || pinned) || 'edited'}` : own, detail: '', text},
+      {label: set.length > 0 ? `${own}, but ${labelOf(set, base || opened || pinned) || 'edited'}` : own, detail: '', text},
       {label: other, detail: 'same load, and the faults that fit it', text: textOf(earlier)},
     ];
   }

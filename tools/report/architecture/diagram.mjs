@@ -162,7 +162,7 @@ export function diagram(markup, graph, {name, caption, isCompact}) {
     const size = {width: room + 2 * margin, height: y + margin};
     if (markup.isLive) return {...size, zoom, svg};
     const head =
-      markup.element('title', {text: `Architecture: ${name}`}) +
+      markup.element('title', {text: `Architecture${name ? `: ${name}` : ''}`}) +
       markup.element('desc', {text: description(graph, overview)}) +
       (caption ? markup.element('rect', {class: 'paper', ...size, rx: 8}) : '');
     return {...size, zoom, svg: `${head}\n${svg}`};

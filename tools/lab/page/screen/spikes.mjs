@@ -42,8 +42,10 @@ scenario.subscribe((now) => {
   const before = latest;
   latest = now;
   const isEdit = past.value.length > 0 && tab.value !== 'JSON' && !appliedChange.value;
-  if (!isEdit || !same(before.changes, now.changes) || same(before.workloads, now.workloads))
-    return;
+  const [earlier, later] = [before, now].map(({workloads}) =>
+    Object.values(workloads ?? {}).map((each) => [each?.arrivals, each?.sessions]),
+  );
+  if (!isEdit || !same(before.changes, now.changes) || same(earlier, later)) return;
   const edits = entriesOf(now.changes).flatMap((_, index) => {
     const spike = spikeIn(before, index);
     const owners = spike?.knobs.map(({path}) => path[1]);
