@@ -184,7 +184,8 @@ function readChanges(paragraphs, runs, course) {
       const run = earlier?.run ?? runs.find(([path]) =>
         file ? path.endsWith(`/${file}`) : hasOwners(join(course, path), own),
       ) ?? runs[0];
-      const set = [...(earlier?.set ?? []), ...own.map((each) => asPointer(join(course, run[0]), each))];
+      const pointers = own.map((each) => asPointer(join(course, run[0]), each));
+      const set = [...(earlier?.set ?? []), ...pointers];
       const note = sentence
         .replace(code, '\n')
         .replace(/^(Try |Add |With )?\n[:.,]? */, '')

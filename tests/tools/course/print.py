@@ -188,6 +188,7 @@ class Questions(ProgramCase):
             self.assertEqual(done.stdout.split("If you meant")[1].count("  faultline run "), 2)
 
     def test_a_question_about_products_runs_them_or_offers_to(self):
+        self.assertNotIn("mysql", output("Why does my SQL query need an umbrella?", status=2))
         self.assertRegex(output("Kafka or RabbitMQ?"), r"\A\$ faultline compare kafka rabbitmq\n")
         self.assertIn("  faultline run postgres --crash leader\n",
                       output("What happens when the PostgreSQL primary dies?"))
