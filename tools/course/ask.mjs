@@ -23,7 +23,7 @@ function answer({program, course, question, options, products}) {
   // "Kafka or RabbitMQ?" and "RF=2 or 3?" ask for a comparison, but "Redis before MySQL?" does not.
   const side = `(${[...Object.keys(products).map((name) => name.slice(0, 4)), '\\d', 'QUORUM'].join('|')})`;
   const choice = new RegExp(`compar|differ|${side}.{0,20}\\b(or|vs|versus|than)\\b.{0,9}${side}`, 'i');
-  const compares = line[0] === 'compare' && choice.test(question);
+  const compares = line[0] === 'compare' && choice.test(question) && !/^why\b/i.test(question);
   const runs = isAnswer || (line[0] === 'compare' && lessons.length > 0);
   const words = compares ? line : runs && ['run', ...(lessons.shift()?.name.split(' ') ?? [])];
   /** @type {(title: string, lines: string[]) => string[]} */
