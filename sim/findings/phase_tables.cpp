@@ -58,7 +58,7 @@ bool is_endpoint(const Requests& kind) {
   for (std::size_t i = 0; i < operation_kinds; ++i) {
     if (kind.name == name_of(static_cast<OperationKind>(i))) return false;
   }
-  return true;
+  return kind.goodput.known();
 }
 
 Table endpoint_table(const Summary& run, const Workload& workload) {

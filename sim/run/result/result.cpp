@@ -321,6 +321,8 @@ class Analyst {
       Json& figures = by_phase[phase_name(i)] = phase_json(tallies[i], length_until(end, i));
       outages_[workload].add_to_phase(figures, i);
       for (const auto& [kind, tally] : tallies[i].kinds) {
+        // Readers know an endpoint as a custom kind that has a goodput.
+        if (static_cast<std::size_t>(kind) >= operation_kinds && settings.endpoints.empty()) break;
         figures["kinds"][std::string(name_of(kind))]["goodput"] =
             static_cast<double>(tallies[i].answers_by_kind[kind]) / length_until(end, i);
       }

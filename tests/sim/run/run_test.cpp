@@ -116,6 +116,7 @@ TEST_CASE("what expectations may name is what results have") {
   std::set<std::string> wanted(workload_metrics().begin(), workload_metrics().end());
   // Only a workload that can show these anomalies has them.
   for (const char* metric : {"write_skews", "backward_reads"}) wanted.erase(metric);
+  wanted.insert({"kinds.get.goodput", "kinds.put.goodput"});
   for (const std::string& metric : grouped_metrics()) {
     for (const char* group : {"kinds.get.", "kinds.put.", "regions.near."}) {
       wanted.insert(group + metric);

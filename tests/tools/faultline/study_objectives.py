@@ -58,7 +58,8 @@ class Objectives(ProgramCase):
         del study["conditions"], study["expect"]
         output("compare", write("s.json", study), "--out", "table.md")
         text = Path("table.md").read_text()
-        self.assertIn("- small: 3 nodes, db with 1 core.\n- large: 5 nodes, db with 8 cores.", text)
+        self.assertIn(
+            "- small: db is etcd, 3 nodes, 1 core.\n- large: db is etcd, 5 nodes, 8 cores.", text)
         self.assertIn("change of users to 1,200 requests/s at 1 s", text)
 
     def test_an_expectation_may_name_its_conditions(self):

@@ -9,6 +9,7 @@
 
 #include "sim/core/escape.hpp"
 #include "sim/core/lists.hpp"
+#include "sim/core/plain_text.hpp"
 #include "sim/findings/comparison/study_rows.hpp"
 #include "sim/findings/page_parts.hpp"
 #include "sim/run/result/digest.hpp"
@@ -81,7 +82,9 @@ std::string study_markdown(const findings::Page& page,
         own.push_back(fmt::format("{} is {}", each.name, each.preset.value_or("")));
     }
     for (const Json& edit : edits) {
-      if (!as_typed(edit).contains("preset=")) own.push_back(what_if::label_of(as_typed(edit)));
+      std::string label = what_if::label_of(as_typed(edit));
+      if (!own.empty()) replace_all(label, own[0].substr(0, own[0].find(" is ")) + " with ", "");
+      if (!as_typed(edit).contains("preset=")) own.push_back(label);
     }
     if (!own.empty()) designs.push_back(fmt::format("{}: {}.", run.name, fmt::join(own, ", ")));
   }

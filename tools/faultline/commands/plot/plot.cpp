@@ -396,6 +396,9 @@ void provoke(SimulatedChart& drawn, const PlotOptions& typed) {
   if (typed.run.no_reruns || is_one_of(typed.x_name(), {"load", "throughput"}) ||
       std::ranges::any_of(typed.run.scenarios, what_if::names_file))
     return;
+  // A flat line whose reason is known is an answer.
+  const std::vector<PlotLine> lines = lines_of(drawn.chart, drawn.options);
+  if (lines.empty() || !why_flat({lines.front()}, drawn.points, drawn.options).empty()) return;
   for (const Json& condition : member_at(drawn.provocations(), {"conditions"})) {
     const what_if::Edits edits = condition["edits"];
     if (what_if::merged(given, edits).size() < given.size() + edits.size() ||
