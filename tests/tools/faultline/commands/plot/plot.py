@@ -175,9 +175,9 @@ class Answers(ProgramCase):
 
     def test_a_flat_line_names_its_assumption_in_the_chart_too(self):
         words = f"app+redis+postgres {LIGHT} --x ttl=1s,10s,100s"
-        for text in (said(f"{words} --y stale_reads"),
-                     " ".join(read_json("a.json")["title"]["subtitle"])):
-            self.assertIn("stale_reads is flat over ttl", text)
+        for name, text in (("stale_reads", said(f"{words} --y stale_reads")),
+                           ("stale reads", " ".join(read_json("a.json")["title"]["subtitle"]))):
+            self.assertIn(f"{name} is flat over ttl", text)
             self.assertIn("writes invalidate the entries of redis", text)
         self.assertNotIn("invalidate", said(f"{words} --y availability"))
         self.assertIn("highest at ttl = 9s",
