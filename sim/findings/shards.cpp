@@ -178,6 +178,9 @@ Sentences blocked_shards_text(const Episode& episode, const std::string& affecte
   const summary::BlockedShards& shards = *episode.shards;
   const std::string some =
       fmt::format("{:.0f} of {:.0f} shards of {}", shards.blocked, shards.of, shards.service);
+  // The count leaves out the shards that only a lesser cause has blocked.
+  if (shards.could_serve && shards.blocked < shards.of && episode.reasons.size() > 1)
+    return fmt::format("It hit some requests to at least {}.", some);
   if (shards.could_serve)
     return fmt::format("It hit some requests to {}, which hold {} of keys.", some,
                        whole_percent(shards.keys));
