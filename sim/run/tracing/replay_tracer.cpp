@@ -5,6 +5,7 @@
 #include <set>
 
 #include "sim/components/replication/entrusted.hpp"
+#include "sim/core/to_size.hpp"
 #include "sim/model/inspectable.hpp"
 #include "sim/model/key_layout.hpp"
 #include "sim/run/metrics/leader_changes.hpp"
@@ -28,7 +29,7 @@ bool is_retry(const Departure& request, std::uint64_t number,
   Time since = never;
   bool is_repeated = false;
   if (request.cause.is_operation() && cause < operations.size()) {
-    since = operations[cause].invoked;
+    since = operations[to_size(cause)].invoked;
   } else if (const TracedMessage& origin = numbered(cause); cause > 0 && origin.number == cause) {
     since = origin.received;
     is_repeated = origin.what == Request::name && is_retry(origin, cause, ring, operations);
