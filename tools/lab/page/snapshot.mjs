@@ -4,8 +4,7 @@ import {batch} from '@preact/signals';
 
 import {isStatic} from './api.mjs';
 import {parse} from './editor/text.mjs';
-import {chosenRows} from './lesson/entry.mjs';
-import {chosenExperiment} from './lesson/table.mjs';
+import {chosenExperiment, chosenRows} from './lesson/table.mjs';
 import {anomalyKind, mechanismView} from './mechanisms/index.mjs';
 import {solvedIds} from './panels/challenge.mjs';
 import {goTo, place} from './place.mjs';

@@ -1,7 +1,8 @@
 // The fields of a spike in the load.
 import {html} from 'htm/preact';
 
-import {secondsOf, timeText} from '../screen/faults.mjs';
+import {secondsOf} from '../../../report/schedule.mjs';
+import {timeText} from '../screen/faults.mjs';
 import {editSpike} from '../screen/spikes.mjs';
 import {duration, toast} from '../state.mjs';
 import {Field} from './field.mjs';

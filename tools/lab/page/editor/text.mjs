@@ -28,9 +28,6 @@ export const valueAt = (root, path) =>
 /** @param {Path} path */
 export const pointerOf = (path) =>
   path.map((key) => '/' + String(key).replaceAll('~', '~0').replaceAll('/', '~1')).join('');
-/** @param {string} pointer */
-export const pathOf = (pointer) =>
-  pointer.split('/').slice(1).map((key) => key.replaceAll('~1', '/').replaceAll('~0', '~'));
 /** @param {string} pointer @param {string} parent */
 export const isWithin = (pointer, parent) => `${pointer}/`.startsWith(`${parent}/`);
 

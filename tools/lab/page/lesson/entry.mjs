@@ -49,7 +49,6 @@ export function placeOf(file, name = '') {
   return found && {id: found.id, runs: opening.includes(found) ? found.runs : [[file]]};
 }
 
-export {chosenRows};
 /** @param {number | string} row */
 const chooseRow = (row) =>
   (chosenRows.value = [...chosenRows.peek().filter((each) => each !== row), row]);

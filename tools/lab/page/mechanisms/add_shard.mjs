@@ -2,7 +2,8 @@
 import {effect} from '@preact/signals';
 import {html} from 'htm/preact';
 
-import {secondsOf, timeText} from '../screen/faults.mjs';
+import {secondsOf} from '../../../report/schedule.mjs';
+import {timeText} from '../screen/faults.mjs';
 import * as state from '../state.mjs';
 
 /**

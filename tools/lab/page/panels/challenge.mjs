@@ -3,10 +3,10 @@ import {signal} from '@preact/signals';
 import {html} from 'htm/preact';
 import {useEffect, useState} from 'preact/hooks';
 
+import {secondsOf} from '../../../report/schedule.mjs';
 import {count, listed, percent, span, verdictNames} from '../../../report/words.mjs';
 import {getGallery, run as simulate} from '../api.mjs';
 import {parse} from '../editor/text.mjs';
-import {secondsOf} from '../screen/faults.mjs';
 import {challenge, lanes, openFile, scenario, seek, setText, show, text} from '../state.mjs';
 import {counterexampleIn, forbiddenChanges, isSolved, noteOf, trialsOf} from './grading.mjs';
 import {jobOf, useTask} from './task.mjs';

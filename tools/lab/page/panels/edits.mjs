@@ -1,5 +1,6 @@
 // What the experiments found, as edits of the scenario.
-import {applyEdit, pathOf} from '../editor/text.mjs';
+import {pathOf} from '../../../report/schedule.mjs';
+import {applyEdit} from '../editor/text.mjs';
 
 /** @typedef {Record<string, any>} Json */
 

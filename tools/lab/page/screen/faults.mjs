@@ -3,8 +3,6 @@ import {secondsOf} from '../../../report/schedule.mjs';
 import {duration, edit, editAll, lastResult, player, scenario, seek, time} from '../state.mjs';
 import {editInLongerRun} from './longer.mjs';
 
-export {secondsOf};
-
 /** @typedef {Record<string, {title: string, run: () => void}>} Actions */
 
 /** The settings for which a failover waits, by their names in a result. */

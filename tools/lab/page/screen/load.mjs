@@ -2,6 +2,7 @@
 import {html} from 'htm/preact';
 import {useRef} from 'preact/hooks';
 
+import {setsLoad} from '../../../report/changes.mjs';
 import {knobsIn, perSecond} from '../../../report/schedule.mjs';
 import {amount} from '../../../report/words.mjs';
 import {overrideAt} from '../editor/effective.mjs';
@@ -24,9 +25,7 @@ export const knobsOfWorkloads = () =>
 
 /** @type {() => Knob[]} */
 const knobsOfChanges = () =>
-  knobsIn(scenario.value.changes ?? [], ['changes']).filter(({path}) =>
-    /^\/workloads\/[^/]+\/(arrivals|sessions)/.test(`${path[3]}`),
-  );
+  knobsIn(scenario.value.changes ?? [], ['changes']).filter(({path}) => setsLoad(`${path[3]}`));
 
 /** @type {(knob: Knob, factor: number) => [Knob['path'], unknown]} */
 export const multiplied = ({path, number, unit}, factor) => [

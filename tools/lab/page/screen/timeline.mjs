@@ -3,9 +3,10 @@ import {useSignal} from '@preact/signals';
 import {html} from 'htm/preact';
 
 import {eventsOf} from '../../../report/edits.mjs';
+import {secondsOf} from '../../../report/schedule.mjs';
 import {removeEvent} from '../editor/design.mjs';
 import * as state from '../state.mjs';
-import {secondsOf, timeText} from './faults.mjs';
+import {timeText} from './faults.mjs';
 import {editSpike} from './spikes.mjs';
 
 /**
