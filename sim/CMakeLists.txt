@@ -44,7 +44,7 @@ set(cold ${diagnosis} ${result} cost/bill metrics/pacelc tracing/replay_views tr
 list(TRANSFORM cold REPLACE "(.+)" "run/\\1.cpp")
 faultline_library(run WARM SOURCES run/*.cpp run/*/*.cpp EXCEPT ${cold}
                   LINKS faultline_result faultline_scenario Threads::Threads)
-faultline_library(result COLD SOURCES ${cold} LINKS faultline_run)
+faultline_library(result COLD SOURCES ${cold} record/*.cpp LINKS faultline_run)
 
 faultline_library(summary COLD SOURCES summary/*.cpp LINKS faultline_run)
 

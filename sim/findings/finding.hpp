@@ -17,8 +17,8 @@
 #include <vector>
 
 #include "sim/findings/sentences.hpp"
+#include "sim/record/record_json.hpp"
 #include "sim/run/wording.hpp"
-#include "sim/summary/record_json.hpp"
 #include "sim/summary/run_harms.hpp"
 #include "sim/summary/summary.hpp"
 

@@ -7,8 +7,8 @@
 
 #include "sim/core/lists.hpp"
 #include "sim/core/statistics/interval.hpp"
+#include "sim/record/record_json.hpp"
 #include "sim/summary/look_up.hpp"
-#include "sim/summary/record_json.hpp"
 
 namespace faultline::summary {
 namespace {

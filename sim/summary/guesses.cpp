@@ -5,10 +5,10 @@
 #include "sim/components/storage/conditional_write.hpp"
 #include "sim/core/cold_sort.hpp"
 #include "sim/core/lists.hpp"
+#include "sim/record/record_json.hpp"
 #include "sim/scenario/json/overlay.hpp"
 #include "sim/summary/look_up.hpp"
 #include "sim/summary/read.hpp"
-#include "sim/summary/record_json.hpp"
 
 namespace faultline {
 namespace {

@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <set>
 
+#include "sim/record/record_json.hpp"
 #include "sim/run/result/caveats.hpp"
 #include "sim/run/wording.hpp"
 #include "sim/scenario/schema/builtin_metrics.hpp"
-#include "sim/summary/record_json.hpp"
 
 namespace faultline::summary {
 namespace {

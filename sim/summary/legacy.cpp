@@ -37,13 +37,6 @@ void recover_legacy_fields(Check& check, const Summary& run) {
   if (check.subject.empty() && run.measured.size() == 1) check.subject = run.measured.front().name;
 }
 
-std::string legacy_first_target(const Fault& fault) {
-  std::string name = fault.what;
-  for (const char* separator : {": ", ", ", " | ", " > ", " (", " from "})
-    name.resize(std::min(name.find(separator), name.size()));
-  return name;
-}
-
 void upgrade_availability(Json& owners) {
   if (!owners.is_object()) return;
   // Only these keys lead to metrics. Elsewhere, "availability" may be a name that the user chose.

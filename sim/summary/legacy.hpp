@@ -10,8 +10,6 @@ namespace faultline::summary {
 /// Precondition: its findings have their `quotes`.
 void recover_legacy_fields(Service& service);
 void recover_legacy_fields(Check& check, const Summary& run);
-/// Finds the first target in the description of a fault that has no `targets`.
-std::string legacy_first_target(const Fault& fault);
 
 /// Before 0.10, `availability` counted every success, however late, and `served_fraction` had what
 /// it means today. Gives today's names to the metrics of stored workloads, or of their parts.

@@ -5,11 +5,11 @@
 #include <set>
 
 #include "sim/model/event_kind.hpp"
+#include "sim/record/record_json.hpp"
 #include "sim/run/wording.hpp"
 #include "sim/scenario/json/document.hpp"
 #include "sim/summary/legacy.hpp"
 #include "sim/summary/look_up.hpp"
-#include "sim/summary/record_json.hpp"
 #include "sim/summary/run_harms.hpp"
 
 namespace faultline::summary {

@@ -7,7 +7,6 @@
 #include "sim/run/result/caveats.hpp"
 #include "sim/run/wording.hpp"
 #include "sim/scenario/fault/phase_names.hpp"
-#include "sim/summary/legacy.hpp"
 
 namespace faultline::summary {
 namespace {
@@ -74,49 +73,6 @@ Measured sum_over(const Named<Owner>& owners, const std::string& metric, Measure
 }
 
 }  // namespace
-
-Guesses Guesses::among(const Names& pointers) const {
-  Guesses found{overlay, {}};
-  for (const std::string& pointer : pointers) {
-    for (const Guess& each : open) {
-      if (each.pointer == pointer &&
-          std::ranges::count(found.open, each.pointer, &Guess::pointer) == 0)
-        found.open.push_back(each);
-    }
-  }
-  return found;
-}
-
-Names Guesses::pointers() const {
-  Names all;
-  all.reserve(open.size());
-  for (const Guess& each : open) all.push_back(each.pointer);
-  return all;
-}
-
-Names Guesses::with_load(Names pointers) const {
-  for (const Guess& each : open) {
-    if (each.pointer.starts_with("/workloads/") &&
-        each.pointer.find("/arrivals/") != std::string::npos)
-      pointers.push_back(each.pointer);
-  }
-  return pointers;
-}
-
-Guesses Guesses::other_limits(const Names& pointers) const {
-  Guesses found = *this;
-  std::erase_if(found.open, [&](const Guess& each) {
-    return !each.utilisation.known() || std::ranges::count(pointers, each.pointer) > 0;
-  });
-  cold_sort(found.open, std::greater{}, &Guess::utilisation);
-  found.open.resize(std::min<std::size_t>(found.open.size(), 2));
-  return found;
-}
-
-std::string Fault::first_target() const {
-  if (!targets.empty()) return targets[0].empty() ? "" : targets[0][0];
-  return legacy_first_target(*this);
-}
 
 bool Requests::understates(const std::string& path) const {
   std::string pointer = "/" + path;

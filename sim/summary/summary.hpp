@@ -10,8 +10,8 @@
 #include <utility>
 #include <vector>
 
+#include "sim/record/diagnosis.hpp"
 #include "sim/run/metrics/same_outage.hpp"
-#include "sim/summary/diagnosis.hpp"
 
 namespace faultline::summary {
 

@@ -54,16 +54,13 @@ forbid() {
   search "^[[:space:]]*#[[:space:]]*include[[:space:]]*[<\"]($2)" "${checked[@]}" | complain "$3"
 }
 
-writers='^sim/run/result/(diagnosis_json|sharding)[.]'
-groups=(os core engine check model components scenario run summary experiment findings)
+groups=(os core engine check model components scenario record run summary experiment findings)
 for i in "${!groups[@]}"; do
   for later in "${groups[@]:i + 1}"; do
     forbid "^sim/${groups[i]}/" "(sim|faultline)/$later/" \
-      "sim/${groups[i]} comes before sim/$later" "$([[ $later == summary ]] && echo "$writers")"
+      "sim/${groups[i]} comes before sim/$later"
   done
 done
-# These files fill the records of the diagnosis, and use nothing else of the summary.
-forbid "$writers" 'sim/summary/([^dr]|read|run_)' "only the records of sim/summary are for sim/run"
 matching '^sim/[^/]+/' | { grep -vE "^sim/($(IFS='|'; echo "${groups[*]}"))/" || true; } |
   sed 's/$/:1:/' | complain "in none of the groups of sim/"
 forbid '^sim/' '(models|tools|tests)/' "sim/ includes nothing from models/, tools/ or tests/"
@@ -88,7 +85,7 @@ done | complain "fmt::join needs <fmt/ranges.h>"
 # Two types of one name in one namespace break each other silently, wherever both are linked.
 mapfile -t headers < <(matching '^sim/.*[.]hpp$')
 grep -noE '^(struct|class|enum class) [A-Za-z]+( final)?( :.*)? [{]' "${headers[@]}" |
-  awk -F'[: ]' '{ name = ($1 ~ /^sim\/(summary|findings)/ ? "summary::" : "") }
+  awk -F'[: ]' '{ name = ($1 ~ /^sim\/(record|summary|findings)/ ? "summary::" : "") }
     { name = name ($3 == "enum" ? $5 : $4) }
     name in seen && seen[name] != $1 { print $1 ":" $2 ":" name " is also in " seen[name] }
     { seen[name] = $1 }' | complain "a type's name stands for two"

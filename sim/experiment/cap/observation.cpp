@@ -5,13 +5,13 @@
 #include <set>
 
 #include "sim/experiment/jobs/watchdog.hpp"
+#include "sim/record/record_json.hpp"
 #include "sim/run/history_queries.hpp"
 #include "sim/run/metrics/counts.hpp"
 #include "sim/run/result/result.hpp"
 #include "sim/scenario/schema/parameter_roles.hpp"
 #include "sim/summary/look_up.hpp"
 #include "sim/summary/read.hpp"
-#include "sim/summary/record_json.hpp"
 
 namespace faultline::cap {
 namespace {

@@ -6,7 +6,7 @@
 #include "sim/components/rpc/library/settings.hpp"
 #include "sim/experiment/cap/observation.hpp"
 #include "sim/experiment/jobs/batch.hpp"
-#include "sim/summary/record_json.hpp"
+#include "sim/record/record_json.hpp"
 
 namespace faultline::cap {
 namespace {

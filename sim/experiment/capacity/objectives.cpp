@@ -8,13 +8,13 @@
 #include "sim/core/text.hpp"
 #include "sim/experiment/refuse.hpp"
 #include "sim/experiment/sweep/frontier.hpp"
+#include "sim/record/record_json.hpp"
 #include "sim/run/wording.hpp"
 #include "sim/scenario/scaling/scale_load.hpp"
 #include "sim/scenario/schema/builtin_metrics.hpp"
 #include "sim/scenario/schema/metric_names.hpp"
 #include "sim/scenario/workload/workload.hpp"
 #include "sim/summary/look_up.hpp"
-#include "sim/summary/record_json.hpp"
 
 namespace faultline::capacity {
 namespace {

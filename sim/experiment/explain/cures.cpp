@@ -3,10 +3,10 @@
 #include <algorithm>
 
 #include "sim/model/key_layout.hpp"
+#include "sim/record/record_json.hpp"
 #include "sim/scenario/json/json_parser.hpp"
 #include "sim/scenario/json/strict.hpp"
 #include "sim/summary/look_up.hpp"
-#include "sim/summary/record_json.hpp"
 
 namespace faultline {
 extern const std::string_view cure_table;  // by the name of each file's folder

@@ -10,12 +10,12 @@
 
 #include "sim/experiment/attribution/attribution.hpp"
 #include "sim/experiment/jobs/watchdog.hpp"
+#include "sim/record/record_json.hpp"
 #include "sim/run/metrics/counts.hpp"
 #include "sim/run/result/result.hpp"
 #include "sim/run/wording.hpp"
 #include "sim/summary/guesses.hpp"
 #include "sim/summary/read.hpp"
-#include "sim/summary/record_json.hpp"
 #include "sim/summary/run_harms.hpp"
 
 namespace faultline::explain {

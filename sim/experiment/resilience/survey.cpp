@@ -10,9 +10,9 @@
 #include "sim/experiment/refuse.hpp"
 #include "sim/experiment/resilience/drill.hpp"
 #include "sim/experiment/resilience/states.hpp"
+#include "sim/record/record_json.hpp"
 #include "sim/scenario/reader/reader.hpp"
 #include "sim/scenario/scaling/scale_down.hpp"
-#include "sim/summary/record_json.hpp"
 
 namespace faultline::resilience {
 namespace {

@@ -9,6 +9,7 @@
 
 #include "sim/core/cold_sort.hpp"
 #include "sim/core/escape.hpp"
+#include "sim/record/record_json.hpp"
 #include "sim/run/result/caveats.hpp"
 #include "sim/run/result/manifest.hpp"
 #include "sim/run/result/write.hpp"
@@ -18,7 +19,6 @@
 #include "sim/summary/harms.hpp"
 #include "sim/summary/look_up.hpp"
 #include "sim/summary/read.hpp"
-#include "sim/summary/record_json.hpp"
 
 namespace faultline {
 namespace {

@@ -4,8 +4,8 @@
 #include <cstdint>
 #include <vector>
 
+#include "sim/record/diagnosis.hpp"
 #include "sim/scenario/json/json.hpp"
-#include "sim/summary/diagnosis.hpp"
 
 namespace faultline {
 

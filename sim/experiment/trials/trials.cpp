@@ -11,11 +11,11 @@
 #include "sim/experiment/trials/merging.hpp"
 #include "sim/experiment/trials/resamples.hpp"
 #include "sim/model/seeded_parameters.hpp"
+#include "sim/record/record_json.hpp"
 #include "sim/run/result/caveats.hpp"
 #include "sim/run/result/measured_class.hpp"
 #include "sim/run/result/verdicts.hpp"
 #include "sim/summary/look_up.hpp"
-#include "sim/summary/record_json.hpp"
 
 namespace faultline {
 namespace {

@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "sim/run/diagnosis/kinds.hpp"
+#include "sim/record/diagnosis_kinds.hpp"
 #include "sim/run/metrics/resource_series.hpp"
 #include "sim/run/metrics/span_tree.hpp"
 #include "sim/run/run.hpp"

@@ -12,6 +12,7 @@
 #include "sim/core/cold_sort.hpp"
 #include "sim/core/lists.hpp"
 #include "sim/model/leader_events.hpp"
+#include "sim/record/record_json.hpp"
 #include "sim/run/diagnosis/limits.hpp"
 #include "sim/run/diagnosis/reigns.hpp"
 #include "sim/run/diagnosis/triggers.hpp"
@@ -24,7 +25,6 @@
 #include "sim/scenario/changes/spare_hosts.hpp"
 #include "sim/scenario/presets/preset_wording.hpp"
 #include "sim/scenario/reader/named_targets.hpp"
-#include "sim/summary/record_json.hpp"
 
 namespace faultline {
 namespace {

@@ -7,10 +7,10 @@
 #include <vector>
 
 #include "sim/components/placement/tenants.hpp"
+#include "sim/record/record_json.hpp"
 #include "sim/run/metrics/own_writes.hpp"
 #include "sim/run/metrics/tally.hpp"
 #include "sim/run/result/sharded_service.hpp"
-#include "sim/summary/record_json.hpp"
 
 namespace faultline {
 namespace {

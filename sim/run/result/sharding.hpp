@@ -2,8 +2,8 @@
 // (docs/reference/services/sharding.md).
 #pragma once
 
+#include "sim/record/diagnosis.hpp"
 #include "sim/run/diagnosis/diagnosis.hpp"
-#include "sim/summary/diagnosis.hpp"
 
 namespace faultline {
 

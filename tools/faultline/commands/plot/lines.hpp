@@ -1,7 +1,7 @@
 // The lines of a chart as numbers: whether each shows a change, and if not, why.
 #pragma once
 
-#include "sim/summary/record.hpp"
+#include "sim/record/record.hpp"
 
 #include "tools/faultline/commands/plot/points.hpp"
 

@@ -8,8 +8,9 @@
 #include <string>
 #include <vector>
 
-#include "sim/run/diagnosis/kinds.hpp"
-#include "sim/summary/record.hpp"
+#include "sim/core/lists.hpp"
+#include "sim/record/diagnosis_kinds.hpp"
+#include "sim/record/record.hpp"
 
 namespace faultline::summary {
 
@@ -27,7 +28,7 @@ struct Guesses {
   std::vector<Guess> open;
   FAULTLINE_FIELDS(overlay, open)
 
-  Names pointers() const;
+  Names pointers() const { return collect(open, &Guess::pointer); }
   /// Those at these pointers, in their order.
   Guesses among(const Names& pointers) const;
   /// `pointers` and those of the guessed arrival rates.

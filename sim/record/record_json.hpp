@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
+#include "sim/record/record.hpp"
 #include "sim/scenario/json/json.hpp"
-#include "sim/summary/record.hpp"
 
 namespace faultline::summary {
 

@@ -1,8 +1,6 @@
-#include "sim/summary/record_json.hpp"
+#include "sim/record/record_json.hpp"
 
 #include <limits>
-
-#include "sim/summary/look_up.hpp"
 
 namespace faultline::summary {
 namespace {
@@ -17,14 +15,17 @@ void expect_type(bool holds, const char* expected) {
 
 void read_into(const Json& json, Measured& number) {
   expect_type(json.is_number() || is_estimate(json), "a number");
+  const auto part = [&](const char* key) {
+    const Json& found = member_at(json, {key});
+    return found.is_number() ? Measured(found.get<double>()) : Measured();
+  };
   if (json.is_number()) {
     number = json.get<double>();
-  } else if (const double mean = number_at(json, {"value"}); !std::isnan(mean)) {
-    number = {
-        mean, Measured(number_at(json, {"low"})).value_or(0),
-        Measured(number_at(json, {"high"})).value_or(std::numeric_limits<double>::infinity())};
-    number.min = Measured(number_at(json, {"lowest"})).value_or(mean);
-    number.max = Measured(number_at(json, {"highest"})).value_or(mean);
+  } else if (const Measured mean = part("value"); mean.known()) {
+    number = {mean, part("low").value_or(0),
+              part("high").value_or(std::numeric_limits<double>::infinity())};
+    number.min = part("lowest").value_or(mean);
+    number.max = part("highest").value_or(mean);
   }
 }
 
