@@ -138,7 +138,7 @@ class Experiments {
       }
     }
     // Any fault can change by chance whether a few requests are caught in flight.
-    if (symptom.kind != Symptom::Kind::lag && symptom.affected < 10 && involved.size() > 1) return;
+    if (symptom.kind != SymptomKind::lag && symptom.affected < 10 && involved.size() > 1) return;
     trigger.faults = least_left < negligible ? major : involved;
     trigger.together = all_needed && major.size() > 1 && major.size() == trigger.faults.size();
     trigger.tested = true;

@@ -15,12 +15,12 @@ HarmProbe HarmProbe::of_episode(const Run& run, const Episode& episode) {
   for (const TimeWindow& each : episode.windows) {
     probe.windows.emplace_back(seconds(each.from), seconds(each.to));
   }
-  if (symptom.kind == Symptom::Kind::lag) {
+  if (symptom.kind == SymptomKind::lag) {
     probe.gauge = symptom.gauge->figure;
-  } else if (symptom.kind == Symptom::Kind::latency) {
+  } else if (symptom.kind == SymptomKind::latency) {
     probe.wait = std::max(symptom.value / 2, std::sqrt(symptom.value * symptom.usual));
     probe.usual = 0;
-  } else if (symptom.kind == Symptom::Kind::errors) {
+  } else if (symptom.kind == SymptomKind::errors) {
     const WorkloadSettings& workload = run.scenario().workloads[episode.of - run.services().size()];
     probe.wait = workload.retry.attempts * seconds(workload.timeout);
   }
@@ -39,19 +39,19 @@ HarmReading HarmProbe::read(const Run& run, double until) const {
   };
   const RunHistory& history = run.history();
   const std::size_t workload = of - run.services().size();
-  if (kind == Symptom::Kind::lag) {
+  if (kind == SymptomKind::lag) {
     for (const SeriesRow& row : run.recorder().series()) {
       if (row.metric == gauge && row.name == run.services()[of]->name())
         add(row.at, row.at, row.value);
     }
-  } else if (kind != Symptom::Kind::staleness) {
+  } else if (kind != SymptomKind::staleness) {
     const auto includes = [](const auto& list, auto member) {
       return list.empty() || std::ranges::count(list, member) > 0;
     };
     for (const Operation& each : history.operations) {
       if (each.workload != workload || each.part) continue;
       if (!includes(kinds, each.kind) || !includes(regions, each.region)) continue;
-      const bool is_slow = kind == Symptom::Kind::latency && seconds(each.latency()) > wait;
+      const bool is_slow = kind == SymptomKind::latency && seconds(each.latency()) > wait;
       add(each.intended, each.completed, !was_served(each) || is_slow ? 1 : 0);
     }
   } else if (!history.large()) {

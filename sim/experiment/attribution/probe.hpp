@@ -23,7 +23,7 @@ struct HarmProbe {
   /// Measures the harm up to `until`, or all of it if `until` reaches the end of the workloads.
   HarmReading read(const Run& run, double until) const;
 
-  Symptom::Kind kind{};
+  SymptomKind kind{};
   OwnerId of = no_owner;
   std::vector<std::pair<double, double>> windows;
   double wait = 0;  ///< how long after its start an operation is known to be bad

@@ -235,7 +235,7 @@ std::vector<BlockedAttempt> blocked_requests(const Run& run, const ChargeLedger&
   const auto workload = static_cast<std::uint16_t>(episode.of - run.services().size());
   const auto is_hit = [&](const Operation& each) {
     const bool is_outage = episode.symptom.outage > Duration::zero();  // late answers count, too
-    return (is_outage || was_served(each) != (episode.symptom.kind == Symptom::Kind::errors)) &&
+    return (is_outage || was_served(each) != (episode.symptom.kind == SymptomKind::errors)) &&
            (!was_served(each) || baseline.is_slow(each.kind, each.region, each.latency()));
   };
   std::map<OperationId, Attempts> by_operation;
@@ -344,10 +344,10 @@ std::vector<Blockage> group_by_obstacle(const Run& run, std::span<const BlockedA
 std::vector<BlockedAttempt> find_blockages(const Run& run, const ChargeLedger& ledger,
                                            const LatencyBaseline& baseline, Episode& episode) {
   const Symptom& symptom = episode.symptom;
-  const bool awaits_tcp = symptom.kind == Symptom::Kind::latency && !episode.limit &&
+  const bool awaits_tcp = symptom.kind == SymptomKind::latency && !episode.limit &&
                           !(episode.delay && episode.delay->charge.is_of_resource()) &&
                           is_packet_loss(run, episode);
-  if (run.blocked_attempts().empty() && symptom.kind != Symptom::Kind::errors && !awaits_tcp)
+  if (run.blocked_attempts().empty() && symptom.kind != SymptomKind::errors && !awaits_tcp)
     return {};
   std::vector<TimeWindow> windows = episode.windows;
   windows.back().to = std::max(episode.to(), episode.from() + symptom.outage);

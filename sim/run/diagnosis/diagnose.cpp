@@ -22,9 +22,12 @@
 #include "sim/run/diagnosis/symptoms.hpp"
 #include "sim/run/diagnosis/triggers.hpp"
 #include "sim/run/metrics/own_writes.hpp"
+#include "sim/run/result/diagnosis_json.hpp"
 
 namespace faultline {
 namespace {
+
+constexpr std::size_t max_episodes = 12;
 
 /// A much larger workload goes first if it fared about as badly as the worst, since the share of a
 /// handful of requests is chance.
@@ -44,7 +47,7 @@ void lead_with_original(const Run& run, std::vector<Episode>& episodes) {
   for (auto other = episodes.begin(); other != episodes.end(); ++other) {
     const auto& response = episodes.front().trigger.fault;
     if (!response || change_of(run, *response) == nullptr) return;
-    if (other->symptom.kind == Symptom::Kind::errors &&
+    if (other->symptom.kind == SymptomKind::errors &&
         other->from() < response->from - grace_of(run) &&
         other->to() > response->from - grace_of(run) &&
         other->severity > episodes.front().severity / 20) {
@@ -69,12 +72,12 @@ class Diagnostician {
   explicit Diagnostician(const Evidence& evidence)
       : evidence_(evidence), run_(evidence.run), scenario_(run_.scenario()) {}
 
-  Diagnosis diagnose(Attributor* attributor) {
+  Diagnosed diagnose(Attributor* attributor) {
     find_bottleneck();
     find_busiest_time();
     const auto workloads = static_cast<std::uint16_t>(evidence_.workloads.size());
     for (std::uint16_t i = 0; i < workloads; ++i) {
-      finders_.emplace_back(evidence_, i, diagnosis_.bottleneck.has_value());
+      finders_.emplace_back(evidence_, i, bottleneck_.has_value());
     }
     for (std::uint32_t i = 0; i < scenario_.services.size(); ++i) {
       std::ranges::move(find_lag_episodes(evidence_, i), std::back_inserter(lags_));
@@ -83,8 +86,9 @@ class Diagnostician {
     if (attributor != nullptr && test_rivals(all, *attributor)) all = ranked_episodes();
 
     for (Episode& episode : all) {
-      if (diagnosis_.episodes.size() == Diagnosis::max_episodes) {
-        ++diagnosis_.omitted;
+      if (diagnosis_.episodes.size() == max_episodes) {
+        diagnosis_.record.episodes_omitted.value =
+            diagnosis_.record.episodes_omitted.value_or(0) + 1;
         continue;
       }
       if (is_noise_whatever_its_cause(episode)) continue;
@@ -96,10 +100,9 @@ class Diagnostician {
     drop_false_remedies(diagnosis_.episodes);
     diagnosis_.paths = find_paths(evidence_, diagnosis_.episodes,
                                   [this]() -> const ChargeLedger& { return ledger(); });
-    diagnosis_.events = find_events(run_);
     find_conflicts();
     for (std::uint16_t i = 0; i < workloads; ++i) explain_other_stale_reads(i);
-    explain_losses(run_, diagnosis_);
+    explain_losses(run_, diagnosis_.record);
     return std::move(diagnosis_);
   }
 
@@ -112,7 +115,7 @@ class Diagnostician {
     // If the system fails by itself, what faults add matters less. Its start matters least.
     cold_sort(all, std::greater{}, [](const Episode& episode) {
       const Trigger& trigger = episode.trigger;
-      const bool by_itself = episode.symptom.kind == Symptom::Kind::errors && !trigger.fault &&
+      const bool by_itself = episode.symptom.kind == SymptomKind::errors && !trigger.fault &&
                              !trigger.surge && episode.symptom.value > 0.1 &&
                              episode.severity > 0.2;
       return std::tuple(
@@ -138,10 +141,9 @@ class Diagnostician {
   bool test_rivals(std::vector<Episode> open, Attributor& attributor) {
     std::erase_if(open, [](const Episode& each) { return !each.trigger.has_rivals(); });
     std::erase_if(lags_, [](const Episode& each) { return each.trigger.has_rivals(); });
-    attributor.attribute(run_,
-                         std::span(open).first(std::min(open.size(), Diagnosis::max_episodes)));
+    attributor.attribute(run_, std::span(open).first(std::min(open.size(), max_episodes)));
     for (Episode& episode : open) {
-      if (episode.symptom.kind == Symptom::Kind::lag) {
+      if (episode.symptom.kind == SymptomKind::lag) {
         anchor_trigger(episode, episode.from() + run_.interval());
         lags_.push_back(episode);
       } else {
@@ -181,8 +183,8 @@ class Diagnostician {
       limit = finder.deepest_saturated(all);
       if (limit && (limit->usage.capacity == 0 || !limit->usage.saturated())) limit.reset();
     }
-    diagnosis_.bottleneck = limit;
-    diagnosis_.load = load_in(time);
+    bottleneck_ = limit;
+    if (limit) diagnosis_.record.bottleneck.emplace(record_of(run_, *limit)).load = load_in(time);
   }
 
   double load_in(TimeWindow time) const {
@@ -212,12 +214,14 @@ class Diagnostician {
       std::vector<TracedOperation> aborted = ledger().operations(workload, {&all, 1});
       std::erase_if(aborted,
                     [&](const TracedOperation& each) { return !is_conflict(each.operation); });
-      diagnosis_.conflicts.push_back({static_cast<OwnerId>(scenario_.services.size() + workload),
-                                      count, commonest_verdict(ledger(), aborted)});
+      diagnosis_.record.conflicts.push_back(
+          {scenario_.workloads[workload].name, count,
+           record_of(run_, commonest_verdict(ledger(), aborted))});
     }
   }
 
-  /// The most requests need not be the most work: those of another workload may weigh more.
+  /// Where workloads start and stop, it finds the time between two such changes in which a resource
+  /// was the busiest of all. That need not be the time with the most requests.
   void find_busiest_time() {
     const TimeWindow all = evidence_.without_faults();
     std::set<Time> changes{all.from, all.to};
@@ -231,15 +235,20 @@ class Diagnostician {
     const auto level = [](const ResourceUsage& usage) {
       return usage.utilisation * (usage.key.kind->type == resources::pool ? 0.98 : 1);
     };
-    std::optional<BusiestTime>& busiest = diagnosis_.busiest;
+    double highest = 0;
     for (auto to = std::next(changes.begin()); to != changes.end(); ++to) {
       const TimeWindow time{*std::prev(to), *to};
       if (time.to - time.from < 2 * run_.interval()) continue;
       for (const ResourceUsage& usage :
            run_.recorder().resource_series().usage(intervals_of(run_, {&time, 1}))) {
         if (usage.key.of != no_owner && usage.key.of >= scenario_.services.size()) continue;
-        if (level(usage) > (busiest ? level(busiest->usage) : 0)) {
-          busiest = BusiestTime{time, usage, load_in(time)};
+        if (level(usage) > highest) {
+          highest = level(usage);
+          summary::Limit& busiest =
+              diagnosis_.record.busiest.emplace(record_of(run_, Limit{usage}));
+          busiest.from = seconds(time.from);
+          busiest.until = seconds(time.to);
+          busiest.load = load_in(time);
         }
       }
     }
@@ -302,9 +311,9 @@ class Diagnostician {
   /// a good while; and under a bottleneck that never lets up they are expected.
   bool is_noise(const Episode& episode) const {
     const Trigger& trigger = episode.trigger;
-    if (episode.symptom.kind == Symptom::Kind::lag) return is_steady_lag(episode);
+    if (episode.symptom.kind == SymptomKind::lag) return is_steady_lag(episode);
     const bool has_fault = trigger.fault && !is_old_change(run_, *trigger.fault, episode.from());
-    if (episode.symptom.kind != Symptom::Kind::latency || has_fault) return false;
+    if (episode.symptom.kind != SymptomKind::latency || has_fault) return false;
     const bool saturated = episode.limit && episode.limit->usage.saturated();
     if (trigger.surge) return !saturated;
     return !(saturated || (!episode.changes.empty() && !trigger.start)) ||
@@ -316,20 +325,20 @@ class Diagnostician {
   bool may_be_aftermath(const Episode& episode) const {
     const Trigger& trigger = episode.trigger;
     if (trigger.fault || trigger.surge || trigger.start || trigger.tested) return false;
-    if (episode.symptom.kind != Symptom::Kind::staleness) return !diagnosis_.bottleneck;
+    if (episode.symptom.kind != SymptomKind::staleness) return !bottleneck_;
     const std::optional<StaleSource>& stale = episode.stale;
     return stale && (stale->missed_while_down || stale->missed_while_cut_off ||
-                     (stale->kind != StaleSource::Kind::cache && !stale->blames_replicas()));
+                     (stale->kind != StaleKind::cache && !stale->blames_replicas()));
   }
 
   /// Spares a healthy run the search through its sampled requests.
   bool is_noise_whatever_its_cause(const Episode& episode) const {
-    return episode.symptom.kind == Symptom::Kind::latency && run_.spans().empty() &&
+    return episode.symptom.kind == SymptomKind::latency && run_.spans().empty() &&
            !episode.trigger.surge && is_minor_slowdown(episode);
   }
 
   bool is_minor_slowdown(const Episode& episode) const {
-    if (diagnosis_.bottleneck) return true;
+    if (bottleneck_) return true;
     const double slowdown = episode.symptom.value / episode.symptom.usual;
     const bool is_large = (slowdown >= 10 && episode.severity >= 0.05) ||
                           (slowdown >= 100 && episode.severity >= 0.01);
@@ -366,7 +375,7 @@ class Diagnostician {
   /// A short burst of requests keeps a resource busy for as long as they wait for it.
   static std::vector<TimeWindow> with_waits(std::vector<TimeWindow> windows,
                                             const Symptom& symptom) {
-    if (symptom.kind != Symptom::Kind::latency) return windows;
+    if (symptom.kind != SymptomKind::latency) return windows;
     const auto latency = std::chrono::round<Duration>(std::chrono::duration<double>(symptom.value));
     for (TimeWindow& time : windows) time.to = std::max(time.to, time.from + latency);
     return windows;
@@ -392,7 +401,7 @@ class Diagnostician {
     episode.remedy = find_remedy(run_, episode);
     episode.changes = find_changes(evidence_, episode);
     find_split_brain(episode);
-    if (episode.symptom.kind == Symptom::Kind::staleness) {
+    if (episode.symptom.kind == SymptomKind::staleness) {
       explain_staleness(episode);
       return;
     }
@@ -402,7 +411,7 @@ class Diagnostician {
     std::vector<TimeWindow> calm;
     Charges usual;
     std::vector<TracedOperation> affected;
-    if (episode.symptom.kind == Symptom::Kind::lag) {
+    if (episode.symptom.kind == SymptomKind::lag) {
       const TimeWindow before{evidence_.without_faults().from,
                               std::min(evidence_.without_faults().to, episode.from())};
       if (before.to - before.from > 3 * run_.interval()) calm.push_back(before);
@@ -425,7 +434,7 @@ class Diagnostician {
       });
       usual = mean_charges(ledger(), healthy);
       affected = affected_in(episode, bad);
-      auto [limit, delay] = episode.symptom.kind == Symptom::Kind::errors
+      auto [limit, delay] = episode.symptom.kind == SymptomKind::errors
                                 ? finder.of_failures(affected, usual)
                                 : finder.of_latency(mean_charges(ledger(), affected), usual);
       episode.limit = std::move(limit);
@@ -433,14 +442,14 @@ class Diagnostician {
     }
     if (!episode.limit && (!episode.delay || episode.delay->charge.kind == Charge::Kind::client)) {
       episode.limit = finder.deepest_saturated(starting_points(episode.of));
-      if (!episode.limit && episode.symptom.kind == Symptom::Kind::lag) {
+      if (!episode.limit && episode.symptom.kind == SymptomKind::lag) {
         episode.limit = limit_at_peak(episode);
       }
-      if (episode.symptom.kind == Symptom::Kind::lag && is_held_up(episode)) episode.limit.reset();
+      if (episode.symptom.kind == SymptomKind::lag && is_held_up(episode)) episode.limit.reset();
       if (episode.limit) episode.delay.reset();
     }
     if (episode.limit && !holds_up_enough(episode, operations)) episode.limit.reset();
-    if (episode.symptom.kind != Symptom::Kind::lag) {
+    if (episode.symptom.kind != SymptomKind::lag) {
       episode.blocked = find_blockages(
           run_, ledger(), finders_[episode.of - scenario_.services.size()].baseline(), episode);
       if (outlasts_trigger(episode)) affected = affected_in(episode, episode.windows);
@@ -449,15 +458,15 @@ class Diagnostician {
           (episode.delay && episode.delay->charge.kind == Charge::Kind::unreachable);
       if (is_blocked && !episode.limit)
         episode.filled = finder.filled_pool(affected, episode.symptom.affected);
-      if (episode.symptom.kind == Symptom::Kind::errors) {
+      if (episode.symptom.kind == SymptomKind::errors) {
         episode.causes =
             count_causes(run_, finder, episode, std::move(affected), episode.blocked, usual);
         if (episode.limit) episode.wasted = wasted_share(run_, episode.limit->usage, bad);
       }
       drop_bystanders(episode);
     }
-    episode.trigger.overloaded = episode.limit && diagnosis_.bottleneck &&
-                                 episode.limit->usage.key == diagnosis_.bottleneck->usage.key;
+    episode.trigger.overloaded =
+        episode.limit && bottleneck_ && episode.limit->usage.key == bottleneck_->usage.key;
     const bool says_no = !episode.limit && episode.delay &&
                          (episode.delay->charge.kind == Charge::Kind::unreachable ||
                           episode.delay->charge.kind == Charge::Kind::error);
@@ -501,7 +510,7 @@ class Diagnostician {
   /// The traced requests that had the episode's symptom in the `bad` time.
   std::vector<TracedOperation> affected_in(const Episode& episode, std::vector<TimeWindow> bad) {
     const auto workload = static_cast<std::uint16_t>(episode.of - scenario_.services.size());
-    const bool errors = episode.symptom.kind == Symptom::Kind::errors;
+    const bool errors = episode.symptom.kind == SymptomKind::errors;
     const Time begin = bad.front().from;
     bad.front().from -= evidence_.workloads[workload].late();
     std::vector<TracedOperation> affected = ledger().operations(workload, bad);
@@ -515,7 +524,7 @@ class Diagnostician {
   }
 
   void find_split_brain(Episode& episode) const {
-    if (episode.symptom.kind != Symptom::Kind::staleness) return;  // two leaders fail no request
+    if (episode.symptom.kind != SymptomKind::staleness) return;  // two leaders fail no request
     const std::vector<bool> concerned = services_concerned(scenario_, episode.of);
     const TimeWindow time{episode.trigger.fault ? episode.trigger.fault->from : episode.from(),
                           episode.to()};
@@ -551,9 +560,8 @@ class Diagnostician {
     const TimeWindow all{Time{scenario_.warmup}, never};
     const auto count = static_cast<std::uint64_t>(
         std::count(evidence_.stale.begin(), evidence_.stale.end(), true));
-    if (const auto source = find_stale_source(evidence_, ledger(), workload, {&all, 1}, count)) {
-      diagnosis_.stale.emplace_back(of, *source);
-    }
+    if (const auto source = find_stale_source(evidence_, ledger(), workload, {&all, 1}, count))
+      diagnosis_.record.stale[run_.history().workloads[workload]] = record_of(run_, *source);
   }
 
   const Evidence& evidence_;
@@ -562,12 +570,13 @@ class Diagnostician {
   std::optional<ChargeLedger> ledger_;
   std::vector<EpisodeFinder> finders_;  ///< by workload
   std::vector<Episode> lags_;
-  Diagnosis diagnosis_;
+  std::optional<Limit> bottleneck_;  ///< It was saturated throughout the time without faults.
+  Diagnosed diagnosis_;
 };
 
 }  // namespace
 
-Diagnosis diagnose(const Evidence& evidence, Attributor* attributor) {
+Diagnosed diagnose(const Evidence& evidence, Attributor* attributor) {
   return Diagnostician(evidence).diagnose(attributor);
 }
 

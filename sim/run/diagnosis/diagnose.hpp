@@ -1,6 +1,7 @@
 // From a run to its diagnosis.
 #pragma once
 
+#include "sim/record/diagnosis.hpp"
 #include "sim/run/diagnosis/evidence.hpp"
 
 namespace faultline {
@@ -12,7 +13,14 @@ struct Attributor {
   virtual void attribute(const Run& run, std::span<Episode> episodes) = 0;
 };
 
+/// A diagnosis whose episodes and paths add_diagnosis() has yet to put into its record.
+struct Diagnosed {
+  summary::Diagnosis record;
+  std::vector<Episode> episodes;  ///< The worst come first.
+  std::optional<RequestPaths> paths;
+};
+
 /// Without an `attributor`, rivals stay untested.
-Diagnosis diagnose(const Evidence& evidence, Attributor* attributor);
+Diagnosed diagnose(const Evidence& evidence, Attributor* attributor);
 
 }  // namespace faultline

@@ -1,5 +1,6 @@
-// What went wrong in a run, and why: decided once, here. Everything that shows a result only words
-// and draws it. docs/internals/diagnosis.md has the method.
+// The state in which a diagnosis is worked out: exact times, IDs and pointers into the run.
+// diagnosis_json.cpp puts it into the records of sim/record. docs/internals/diagnosis.md has the
+// method.
 #pragma once
 
 #include <cstdint>
@@ -13,9 +14,7 @@
 namespace faultline {
 
 struct Symptom {
-  using Kind = SymptomKind;
-
-  Kind kind = Kind::errors;
+  SymptomKind kind = SymptomKind::errors;
   std::uint64_t operations = 0;
   std::uint64_t affected = 0;
   std::uint64_t timed_out = 0;
@@ -108,14 +107,6 @@ struct Limit {
   std::optional<HeavyUser> user{};
 };
 
-/// Where workloads start and stop: the time between two such changes in which a resource was the
-/// busiest of all.
-struct BusiestTime {
-  TimeWindow time;
-  ResourceUsage usage;
-  double load = 0;  ///< requests a second
-};
-
 struct Amplifier {
   struct Source {
     OwnerId owner;
@@ -127,11 +118,10 @@ struct Amplifier {
 };
 
 struct StaleSource {
-  using Kind = StaleKind;
   OwnerId service = no_owner;
   OwnerId keeper = no_owner;
   double share = 0;  ///< It gave this share of the stale reads.
-  Kind kind = Kind::replica;
+  StaleKind kind = StaleKind::replica;
   EndpointId node = no_endpoint;      ///< if one answered all of them
   bool filled_stale = false;          ///< The replicas behind this cache gave stale reads too.
   bool missed_while_down = false;     ///< most missed a write from a time when their node was down
@@ -139,7 +129,7 @@ struct StaleSource {
   bool during_backlog = false;        ///< most began while an apply backlog grew or then drained
   std::optional<double> lag{};
 
-  bool blames_replicas() const { return kind == Kind::replica || filled_stale; }
+  bool blames_replicas() const { return kind == StaleKind::replica || filled_stale; }
 };
 
 /// A time in which a workload was worse off than usual, or a service was behind.
@@ -173,19 +163,6 @@ struct Episode {
     for (const TimeWindow& window : windows) sum += window.to - window.from;
     return sum;
   }
-};
-
-/// The operations of a workload that were aborted since another stood in their way.
-struct Conflicts {
-  OwnerId of = no_owner;
-  std::uint64_t affected = 0;
-  std::optional<Delay> verdict;
-};
-
-struct DataLoss {
-  OwnerId service;
-  LossKind cause;
-  std::string because;  ///< what allows it
 };
 
 /// A fact about a request that may decide how it fares.
@@ -239,23 +216,6 @@ struct RequestPaths {
   TimeWindow time;
   bool by_route = false;  ///< Kinds and places alone would not explain how requests fared.
   std::vector<RequestPath> rows{};
-};
-
-struct Diagnosis {
-  static constexpr std::size_t max_episodes = 12;
-
-  std::optional<Limit> bottleneck;  ///< saturated throughout the time without faults
-  double load = 0;                  ///< requests a second in that time
-  std::optional<BusiestTime> busiest;
-  std::vector<Conflicts> conflicts;
-  /// These workloads had too few stale reads for an episode.
-  std::vector<std::pair<OwnerId, StaleSource>> stale;
-  std::vector<DataLoss> losses;      ///< Each explains most of a service's lost writes.
-  std::vector<OwnerId> split_brain;  ///< services that lost writes, and had two leaders at once
-  std::vector<Episode> episodes;     ///< the worst first
-  std::optional<RequestPaths> paths;
-  std::vector<ReasonLog::Entry> events;  ///< See find_events().
-  std::size_t omitted = 0;               ///< beyond `max_episodes`
 };
 
 }  // namespace faultline

@@ -139,9 +139,9 @@ void EpisodeFinder::find_failed_and_slow() {
              baseline_.is_slow(each->kind, each->region, each->latency()));
   }
   for (const BadLevel& each : std::move(failed).finish(election_times(run_)))
-    harms_.push_back({each, Symptom::Kind::errors});
+    harms_.push_back({each, SymptomKind::errors});
   for (const BadLevel& each : std::move(slow).finish()) {
-    if (each.excess >= min_excess) harms_.push_back({each, Symptom::Kind::latency});
+    if (each.excess >= min_excess) harms_.push_back({each, SymptomKind::latency});
   }
 }
 
@@ -160,7 +160,7 @@ void EpisodeFinder::find_stale() {
     finder.add(read.invoked, read.completed, stale);
   });
   for (const BadLevel& each : std::move(finder).finish())
-    harms_.push_back({each, Symptom::Kind::staleness});
+    harms_.push_back({each, SymptomKind::staleness});
 }
 
 /// Harm has the suspects of its own time, of the outage that it is part of, and of the harm that it
@@ -168,7 +168,7 @@ void EpisodeFinder::find_stale() {
 void EpisodeFinder::find_suspects() {
   cold_sort(harms_, {}, [](const Harm& harm) { return harm.stretch.from; });
   const Duration grace = grace_of(run_) + clients_.late();
-  std::map<Symptom::Kind, const Harm*> latest;
+  std::map<SymptomKind, const Harm*> latest;
   for (Harm& harm : harms_) {
     const BadLevel& own = harm.stretch;
     Time until = std::max(own.to, own.onset);
@@ -192,10 +192,10 @@ void EpisodeFinder::find_suspects() {
 }
 
 void EpisodeFinder::accept(const Episode& tested) {
-  const Symptom::Kind kind = tested.symptom.kind;
+  const SymptomKind kind = tested.symptom.kind;
   for (Harm& harm : harms_) {
-    const bool goes_with_it = kind == Symptom::Kind::errors && !harm.trigger.tested &&
-                              harm.kind == Symptom::Kind::latency;
+    const bool goes_with_it =
+        kind == SymptomKind::errors && !harm.trigger.tested && harm.kind == SymptomKind::latency;
     if (harm.trigger.suspected == tested.trigger.suspected && (harm.kind == kind || goes_with_it)) {
       harm.trigger = tested.trigger;
     }
@@ -203,12 +203,12 @@ void EpisodeFinder::accept(const Episode& tested) {
 }
 
 std::vector<Episode> EpisodeFinder::episodes() const {
-  std::map<std::pair<Symptom::Kind, std::vector<std::size_t>>, std::vector<Harm>> groups;
-  std::map<Symptom::Kind, const std::vector<Harm>*> latest;
+  std::map<std::pair<SymptomKind, std::vector<std::size_t>>, std::vector<Harm>> groups;
+  std::map<SymptomKind, const std::vector<Harm>*> latest;
   for (const Harm& harm : harms_) {
     std::vector<Harm>& group = groups[{harm.kind, distinct_suspects(run_, harm.trigger.faults)}];
     if (std::exchange(latest[harm.kind], &group) != &group || !harm.stretch.continues ||
-        (harm.kind == Symptom::Kind::latency &&
+        (harm.kind == SymptomKind::latency &&
          harm.stretch.from - group.back().stretch.to > grace_of(run_))) {
       group.push_back(harm);
       continue;
@@ -227,10 +227,10 @@ std::vector<Episode> EpisodeFinder::episodes() const {
     if (!episode || std::ranges::any_of(episodes, absorbs)) continue;
     const auto has_its_outage = [&](const Episode& other) {
       return other.symptom.outage == episode->symptom.outage ||
-             (other.symptom.kind == Symptom::Kind::errors &&
+             (other.symptom.kind == SymptomKind::errors &&
               other.symptom.full_outage == episode->symptom.outage);
     };
-    if (episode->symptom.kind == Symptom::Kind::latency &&
+    if (episode->symptom.kind == SymptomKind::latency &&
         std::ranges::any_of(episodes, has_its_outage)) {
       episode->symptom.outage = {};
       episode->symptom.outages = 0;
@@ -249,7 +249,7 @@ std::optional<Episode> EpisodeFinder::episode_of(std::vector<Harm> harms) const 
   const auto is_minor = [&](const Harm& harm) { return 20 * affected(harm) < affected(worst); };
   for (const Harm& harm : harms) (is_minor(harm) ? minor : all) += affected(harm);
   // The failures that an episode leaves out get no cause.
-  const bool is_failure = worst.kind == Symptom::Kind::errors && !worst.trigger.faults.empty();
+  const bool is_failure = worst.kind == SymptomKind::errors && !worst.trigger.faults.empty();
   if (minor < all / (is_failure ? 25 : 2)) std::erase_if(harms, is_minor);
 
   Episode episode{
@@ -298,7 +298,7 @@ std::optional<Episode> EpisodeFinder::episode_of(std::vector<Harm> harms) const 
   add_trigger(
       evidence_, episode,
       scattered ? episode.windows.front() : TimeWindow{worst.stretch.from, worst.stretch.to});
-  if (worst.kind != Symptom::Kind::latency && episode.trigger.fault) {
+  if (worst.kind != SymptomKind::latency && episode.trigger.fault) {
     episode.symptom.usual = usual_of(worst.kind);
   }
   return episode;
@@ -308,8 +308,8 @@ std::optional<Episode> EpisodeFinder::episode_of(std::vector<Harm> harms) const 
 /// have a part in that.
 void EpisodeFinder::cover_random_crashes(Episode& episode) const {
   const auto& faults = run_.scenario().faults;
-  if (episode.symptom.kind != Symptom::Kind::errors || !episode.trigger.fault ||
-      faults.size() > 1 || !crashes_each(faults.front())) {
+  if (episode.symptom.kind != SymptomKind::errors || !episode.trigger.fault || faults.size() > 1 ||
+      !crashes_each(faults.front())) {
     return;
   }
   const Time from = std::max(faults.front().at, Time{run_.scenario().warmup});
@@ -318,9 +318,9 @@ void EpisodeFinder::cover_random_crashes(Episode& episode) const {
   episode.ongoing = false;
 }
 
-double EpisodeFinder::usual_of(Symptom::Kind kind) const {
-  if (kind == Symptom::Kind::latency) return 0;
-  return kind == Symptom::Kind::errors ? usual_failures_ : usual_stale_;
+double EpisodeFinder::usual_of(SymptomKind kind) const {
+  if (kind == SymptomKind::latency) return 0;
+  return kind == SymptomKind::errors ? usual_failures_ : usual_stale_;
 }
 
 bool EpisodeFinder::is_beyond_chance(const Episode& episode) const {
@@ -330,7 +330,7 @@ bool EpisodeFinder::is_beyond_chance(const Episode& episode) const {
   if (!episode.trigger.fault) {
     // One or two failures matter in a small run, if a store said what was in their way.
     const bool is_explained =
-        symptom.kind == Symptom::Kind::errors &&
+        symptom.kind == SymptomKind::errors &&
         affected >= tolerated_failures * static_cast<double>(clients_.arrivals().items.size()) &&
         std::ranges::any_of(run_.blocked_attempts(), [&](const BlockedAttempt& each) {
           const Operation blocked = run_.history().operations[each.operation];
@@ -344,7 +344,7 @@ bool EpisodeFinder::is_beyond_chance(const Episode& episode) const {
   if (usual == 0) return true;
   const auto all = static_cast<double>(
       intended_in(clients_.arrivals(), episode.trigger.fault->from, episode.to()).size());
-  const double operations = symptom.kind == Symptom::Kind::errors
+  const double operations = symptom.kind == SymptomKind::errors
                                 ? std::max(all, static_cast<double>(symptom.operations))
                                 : static_cast<double>(symptom.operations);
   return affected > std::min(1.5 * usual, (1 + usual) / 2) * operations + 2 * min_excess;
@@ -352,8 +352,8 @@ bool EpisodeFinder::is_beyond_chance(const Episode& episode) const {
 
 /// Whether slow answers are only the beginning or the end of failures with the same trigger.
 bool EpisodeFinder::precedes(const Episode& slow, const Episode& errors) const {
-  if (slow.symptom.kind != Symptom::Kind::latency) return false;
-  if (errors.symptom.kind != Symptom::Kind::errors) return false;
+  if (slow.symptom.kind != SymptomKind::latency) return false;
+  if (errors.symptom.kind != SymptomKind::errors) return false;
   if (positions_of(slow.trigger.faults) != positions_of(errors.trigger.faults)) return false;
   if (errors.symptom.outage == Duration::zero() && errors.severity < slow.severity) return false;
   if (20 * errors.symptom.affected < slow.symptom.affected) return false;
@@ -400,7 +400,7 @@ std::vector<Episode> find_lag_episodes(const Evidence& evidence, std::uint32_t s
       episode.windows.back().to = std::min(start_of(next), end);
       episode.ongoing = next > all.back();
       episode.symptom = {
-          Symptom::Kind::lag, 0, 0, 0, std::max(episode.symptom.value, peak), usual, gauge};
+          SymptomKind::lag, 0, 0, 0, std::max(episode.symptom.value, peak), usual, gauge};
     }
     for (auto& [fault, episode] : by_fault) {
       anchor_trigger(episode, episode.from() + run.interval());

@@ -24,7 +24,7 @@ class EpisodeFinder {
  private:
   struct Harm {
     BadLevel stretch;
-    Symptom::Kind kind;
+    SymptomKind kind;
     Trigger trigger{};
   };
 
@@ -33,7 +33,7 @@ class EpisodeFinder {
   void find_suspects();
   std::optional<Episode> episode_of(std::vector<Harm> harms) const;
   void cover_random_crashes(Episode& episode) const;
-  double usual_of(Symptom::Kind kind) const;
+  double usual_of(SymptomKind kind) const;
   bool is_beyond_chance(const Episode& episode) const;
   bool precedes(const Episode& slow, const Episode& errors) const;
 

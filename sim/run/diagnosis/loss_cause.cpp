@@ -135,13 +135,14 @@ bool has_wrong_clock(const Scenario& scenario, OwnerId service) {
          });
 }
 
-void explain_losses(const Run& run, Diagnosis& diagnosis) {
+void explain_losses(const Run& run, summary::Diagnosis& diagnosis) {
   const Stops stops = replication_stops(run);
   for (OwnerId service = 0; service < run.services().size(); ++service) {
     const std::vector<LostWrite>& writes = run.recorder().losses(service).writes;
     if (writes.empty()) continue;
+    const std::string& name = run.scenario().services[service].name;
     const Reigns reigns(run, service);
-    if (reigns.overlap({Time{}, never})) diagnosis.split_brain.push_back(service);
+    if (reigns.overlap({Time{}, never})) diagnosis.split_brain.push_back(name);
     const LostWrite& typical = writes[writes.size() / 2];
     const Time at =
         typical.write == nobody ? never : run.history().operations[typical.write].completed;
@@ -182,9 +183,8 @@ void explain_losses(const Run& run, Diagnosis& diagnosis) {
       because = reason(&ServiceSettings::split_because);
     if (cause == LossKind::deposed_leader && follows_a_change(run, typical))
       because = "a planned failover does not stop the old leader at once";
-    diagnosis.losses.push_back(
-        {service, *cause,
-         cause == LossKind::clock || cause == LossKind::purged_tombstone ? "" : because});
+    if (cause == LossKind::clock || cause == LossKind::purged_tombstone) because.clear();
+    diagnosis.losses[name] = {cause, because};
   }
 }
 

@@ -1,6 +1,7 @@
 // Why acknowledged writes were lost.
 #pragma once
 
+#include "sim/record/diagnosis.hpp"
 #include "sim/run/diagnosis/diagnosis.hpp"
 
 namespace faultline {
@@ -12,7 +13,7 @@ std::string why_it_forgets(const Scenario& scenario, OwnerId service, Time at = 
 bool has_wrong_clock(const Scenario& scenario, OwnerId service);
 
 /// Fills in `losses` and `split_brain`.
-void explain_losses(const Run& run, Diagnosis& diagnosis);
+void explain_losses(const Run& run, summary::Diagnosis& diagnosis);
 
 /// Whether the store acknowledges writes from a log buffer, which any crash loses.
 bool commits_asynchronously(const ServiceSettings& store);

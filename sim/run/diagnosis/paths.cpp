@@ -269,7 +269,7 @@ std::optional<RequestPaths> find_paths(const Evidence& evidence, std::span<const
   const Run& run = evidence.run;
   if (run.phases().empty() || evidence.workloads.empty()) return std::nullopt;
   const auto first = std::ranges::find_if(episodes, [&](const Episode& each) {
-    return each.symptom.kind != Symptom::Kind::staleness && each.of >= run.services().size() &&
+    return each.symptom.kind != SymptomKind::staleness && each.of >= run.services().size() &&
            !each.trigger.start;
   });
   const Episode* const episode = first == episodes.end() ? nullptr : &*first;

@@ -22,7 +22,7 @@ namespace {
 bool is_lag_of_downtime(const Run& run, const Episode& episode) {
   constexpr double max_excess = 1.1;
   const std::optional<FaultSpan>& fault = episode.trigger.fault;
-  if (episode.symptom.kind != Symptom::Kind::lag || !fault ||
+  if (episode.symptom.kind != SymptomKind::lag || !fault ||
       !std::holds_alternative<CrashFault>(run.scenario().faults[fault->fault].fault))
     return false;
   const Service& service = *run.services()[episode.of];
@@ -98,7 +98,7 @@ double mean_attempts(std::span<const TracedOperation> operations) {
 /// If a guard refused most of the failed requests, the change that closed it has the last word.
 void end_with_guard(const Run& run, const Episode& episode,
                     std::vector<ReasonLog::Entry>& changes) {
-  if (episode.symptom.kind != Symptom::Kind::errors || changes.size() < 2) return;
+  if (episode.symptom.kind != SymptomKind::errors || changes.size() < 2) return;
   for (const ResourceUsage& usage :
        run.recorder().resource_series().usage(intervals_of(run, episode.windows))) {
     if (usage.key.kind->type != resources::guard || 2 * usage.refused < episode.symptom.affected) {
@@ -141,7 +141,7 @@ std::vector<ReasonLog::Entry> find_changes(const Evidence& evidence, const Episo
   // What ends an outage may come a timeout after the start of the last request that failed.
   const Duration margin = std::max<Duration>(2 * run.interval(), std::chrono::seconds(3));
   const Duration until_next_sample =
-      episode.symptom.kind == Symptom::Kind::lag && !episode.ongoing ? run.interval() : Duration{};
+      episode.symptom.kind == SymptomKind::lag && !episode.ongoing ? run.interval() : Duration{};
   Time from = episode.from() - (trigger.fault ? Duration{} : margin);
   if (trigger.fault) from = std::min(from, trigger.fault->from);
   if (trigger.surge) from = std::min(from, trigger.surge->time.from);

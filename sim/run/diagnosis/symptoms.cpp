@@ -146,7 +146,7 @@ void describe_symptom(const Evidence& evidence, std::uint16_t workload,
   };
   LatencyCollector slow(evidence.run.large());
   LatencyCollector usual(evidence.run.large());
-  if (symptom.kind == Symptom::Kind::staleness) {
+  if (symptom.kind == SymptomKind::staleness) {
     for_each_read(evidence, workload, episode.windows, [&](const Operation& read, bool stale) {
       count(read.kind, read.region, stale);
       if (read.workload == workload) sides.add(clients.sides().of(read), stale);
@@ -154,7 +154,7 @@ void describe_symptom(const Evidence& evidence, std::uint16_t workload,
   }
   Time counted{evidence.run.scenario().warmup};
   for (const TimeWindow& time : episode.windows) {
-    if (symptom.kind == Symptom::Kind::staleness) break;
+    if (symptom.kind == SymptomKind::staleness) break;
     // With what a fault caught in flight.
     const Time from =
         std::max(counted, time.from - (episode.trigger.fault ? clients.late() : Duration{}));
@@ -164,7 +164,7 @@ void describe_symptom(const Evidence& evidence, std::uint16_t workload,
       const LoggedArrival each = log.items[i];
       if (is_cut_off(evidence, workload, each)) continue;
       const bool affected =
-          symptom.kind == Symptom::Kind::errors
+          symptom.kind == SymptomKind::errors
               ? !each.served
               : each.served && baseline.is_slow(each.kind, each.region, each.latency());
       if (each.intended < time.from && (!affected || each.completed < time.from)) continue;
@@ -184,16 +184,15 @@ void describe_symptom(const Evidence& evidence, std::uint16_t workload,
   const auto affected = static_cast<double>(symptom.affected);
   symptom.value = affected / static_cast<double>(symptom.operations);
   episode.severity = affected / static_cast<double>(log.items.size());
-  if (symptom.kind == Symptom::Kind::latency) {
+  if (symptom.kind == SymptomKind::latency) {
     symptom.value = seconds(quantile(slow.take(), 0.5));
     symptom.usual = seconds(quantile(usual.take(), 0.5));
   }
-  if (symptom.kind != Symptom::Kind::staleness && episode.trigger.fault)
-    add_outage(clients, episode);
+  if (symptom.kind != SymptomKind::staleness && episode.trigger.fault) add_outage(clients, episode);
   // A failure weighs more than a slow or a stale answer, and an answer after the deadline is one.
-  const bool is_held = symptom.kind == Symptom::Kind::latency && episode.trigger.fault &&
+  const bool is_held = symptom.kind == SymptomKind::latency && episode.trigger.fault &&
                        symptom.value > seconds(clients.deadlines().usual);
-  if (symptom.kind == Symptom::Kind::errors || is_held) episode.severity *= 20;
+  if (symptom.kind == SymptomKind::errors || is_held) episode.severity *= 20;
 }
 
 }  // namespace faultline

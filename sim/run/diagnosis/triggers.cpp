@@ -232,7 +232,7 @@ void anchor_trigger(Episode& episode, Time onset) {
   // Requests that a fault caught in flight began before it.
   auto& [from, to] = episode.windows.front();
   // Stale reads from just before a fault are the usual ones.
-  if (episode.symptom.kind == Symptom::Kind::staleness) onset = never;
+  if (episode.symptom.kind == SymptomKind::staleness) onset = never;
   from = std::max(from, std::min(onset, trigger.faults.front().from));
   to = std::max(from, to);
 }

@@ -194,8 +194,7 @@ std::optional<summary::BlockedShards> blocked_shards(const Run& run, const Episo
   const BlockedShards analyst(run, service);
   if (!analyst.has_shards()) {
     const bool lacks_replicas =
-        episode.symptom.kind == Symptom::Kind::errors &&
-        episode.symptom.outage == Duration::zero() &&
+        episode.symptom.kind == SymptomKind::errors && episode.symptom.outage == Duration::zero() &&
         worst.example.obstacle.kind->name == obstacles::too_few_replicas.name;
     return lacks_replicas ? analyst.outage_of_ring(episode, worst.time) : std::nullopt;
   }
@@ -214,7 +213,7 @@ std::optional<summary::BlockedShards> blocked_shards(const Run& run, const Episo
                              episode.symptom.regions.empty() &&
                              episode.symptom.value < summary::BlockedShards::nearly_all * keys;
   summary::BlockedShards record;
-  if (episode.symptom.kind == Symptom::Kind::errors) record = analyst.outage_in(episode, hit);
+  if (episode.symptom.kind == SymptomKind::errors) record = analyst.outage_in(episode, hit);
   record.service = run.services()[service]->name();
   record.blocked = hit.size();
   record.of = shares.size();

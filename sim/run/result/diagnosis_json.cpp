@@ -14,6 +14,7 @@
 #include "sim/model/leader_events.hpp"
 #include "sim/record/record_json.hpp"
 #include "sim/run/diagnosis/limits.hpp"
+#include "sim/run/diagnosis/reasons.hpp"
 #include "sim/run/diagnosis/reigns.hpp"
 #include "sim/run/diagnosis/triggers.hpp"
 #include "sim/run/result/cause_wording.hpp"
@@ -58,34 +59,14 @@ class DiagnosisWriter {
     return record;
   }
 
-  summary::Diagnosis diagnosis(const Diagnosis& found, const Json& result) const {
-    summary::Diagnosis record;
-    if (found.bottleneck) record.bottleneck.emplace(limit(*found.bottleneck)).load = found.load;
-    if (found.busiest) {
-      summary::Limit& busiest = record.busiest.emplace(limit({found.busiest->usage}));
-      busiest.from = seconds(found.busiest->time.from);
-      busiest.until = seconds(found.busiest->time.to);
-      busiest.load = found.busiest->load;
-    }
+  summary::Diagnosis diagnosis(const Diagnosed& found, const Json& result) const {
+    summary::Diagnosis record = found.record;
     for (const Episode& each : found.episodes) record.episodes.push_back(episode(each, result));
-    if (found.omitted > 0) record.episodes_omitted = found.omitted;
     if (found.paths) record.paths = paths(*found.paths);
-    record.events = events(found.events);
-    for (const Conflicts& each : found.conflicts)
-      record.conflicts.push_back({name(each.of), each.affected, delay(each.verdict)});
-    for (const auto& [owner, source] : found.stale)
-      record.stale[run_.history().workloads[owner - run_.services().size()]] = stale_source(source);
-    for (const OwnerId service : found.split_brain)
-      record.split_brain.push_back(scenario_.services[service].name);
-    for (const auto& [service, cause, because] : found.losses)
-      record.losses[scenario_.services[service].name] = {cause, because};
-    record.sharding = sharding_of(run_, found);
+    record.events = events(find_events(run_));
+    record.sharding = sharding_of(run_, found.episodes);
     return record;
   }
-
- private:
-  bool is_service(OwnerId owner) const { return owner < scenario_.services.size(); }
-  std::string name(OwnerId owner) const { return words_.name(owner); }
 
   summary::Limit limit(const Limit& found) const {
     const ResourceKey& key = found.usage.key;
@@ -97,6 +78,40 @@ class DiagnosisWriter {
     record.resized = is_resized(key.of);
     return record;
   }
+
+  summary::Delay delay(const std::optional<Delay>& of) const {
+    summary::Delay record;
+    if (!of) return record;
+    const ResourceKey& key = of->charge.resource;
+    const bool link = key.kind != nullptr && key.of == no_owner;
+    record.kind = of->charge.kind;
+    record.of = link                 ? run_.recorder().resource_series().link_name(key)
+                : is_service(key.of) ? scenario_.services[key.of].hop_name()
+                                     : name(key.of);
+    if (key.kind != nullptr)
+      std::tie(record.resource, record.noun) = std::pair(key.kind->name, key.kind->noun);
+    if (of->charge.error != Error::none) record.error = name_of(of->charge.error);
+    record.share = of->share;
+    record.seconds = of->seconds;
+    record.several_hops = of->several_hops;
+    return record;
+  }
+
+  summary::StaleSource stale_source(const StaleSource& source, const Trigger& trigger = {},
+                                    Time at = never) const {
+    summary::StaleSource record;
+    record.of = name(source.service);
+    record.source = source.kind;
+    if (source.node != no_endpoint) record.node = run_.world().endpoint(source.node).name();
+    if (source.filled_stale) record.filled_from = name(source.keeper);
+    record.share = source.share;
+    record.because = words_.why_stale(source, trigger, at);
+    return record;
+  }
+
+ private:
+  bool is_service(OwnerId owner) const { return owner < scenario_.services.size(); }
+  std::string name(OwnerId owner) const { return words_.name(owner); }
 
   summary::Episode episode(const Episode& of, const Json& result) const {
     summary::Episode record;
@@ -128,7 +143,7 @@ class DiagnosisWriter {
     }
     if (of.stale) record.stale = stale(*of.stale, of, result);
     record.metastable = of.metastable;
-    if (of.symptom.kind == Symptom::Kind::errors) record.causes = causes(of, record);
+    if (of.symptom.kind == SymptomKind::errors) record.causes = causes(of, record);
     record.assumes = words_.assumptions(of);
     record.no_failover = healed_before_failover(run_, of);
     record.shards = blocked_shards(run_, of);
@@ -143,7 +158,7 @@ class DiagnosisWriter {
 
   /// Returns the planned stops that account for at least half of an episode of errors.
   std::optional<summary::StoppedNodes> stopped_nodes(const Episode& of) const {
-    if (of.symptom.kind != Symptom::Kind::errors || is_service(of.of) || !of.delay) return {};
+    if (of.symptom.kind != SymptomKind::errors || is_service(of.of) || !of.delay) return {};
     for (OwnerId i = 0; i < scenario_.services.size(); ++i) {
       const OwnerId failed_at = of.delay->charge.resource.of;
       if (!is_service(failed_at) || !reaches(scenario_.services, failed_at, i)) continue;
@@ -193,18 +208,6 @@ class DiagnosisWriter {
       return summary::Event{name(each.service), words_.event(each),
                             std::string(each.reason->setting), seconds(each.at), each.count};
     });
-  }
-
-  summary::StaleSource stale_source(const StaleSource& source, const Trigger& trigger = {},
-                                    Time at = never) const {
-    summary::StaleSource record;
-    record.of = name(source.service);
-    record.source = source.kind;
-    if (source.node != no_endpoint) record.node = run_.world().endpoint(source.node).name();
-    if (source.filled_stale) record.filled_from = name(source.keeper);
-    record.share = source.share;
-    record.because = words_.why_stale(source, trigger, at);
-    return record;
   }
 
   summary::Step step(const RequestStep& of) const {
@@ -257,7 +260,7 @@ class DiagnosisWriter {
         !tcp->statistics().lost_datagrams) {
       trigger.retransmitted = !is_slower;
       trigger.heavy_loss = link->loss >= 0.2 && link->loss < 1;
-    } else if (episode.symptom.kind == Symptom::Kind::errors && link->loss < 0.5 &&
+    } else if (episode.symptom.kind == SymptomKind::errors && link->loss < 0.5 &&
                run_.world().connections == 0) {
       trigger.datagrams = true;
     }
@@ -307,7 +310,7 @@ class DiagnosisWriter {
         add_setting(list, service, info.name, "freshness", "");
       }
     };
-    if (of.stale && of.stale->kind == StaleSource::Kind::cache) add_freshness(of.stale->service);
+    if (of.stale && of.stale->kind == StaleKind::cache) add_freshness(of.stale->service);
     if (of.stale && of.stale->blames_replicas()) add_freshness(of.stale->keeper);
     return list;
   }
@@ -452,24 +455,6 @@ class DiagnosisWriter {
     return record;
   }
 
-  summary::Delay delay(const std::optional<Delay>& of) const {
-    summary::Delay record;
-    if (!of) return record;
-    const ResourceKey& key = of->charge.resource;
-    const bool link = key.kind != nullptr && key.of == no_owner;
-    record.kind = of->charge.kind;
-    record.of = link                 ? run_.recorder().resource_series().link_name(key)
-                : is_service(key.of) ? scenario_.services[key.of].hop_name()
-                                     : name(key.of);
-    if (key.kind != nullptr)
-      std::tie(record.resource, record.noun) = std::pair(key.kind->name, key.kind->noun);
-    if (of->charge.error != Error::none) record.error = name_of(of->charge.error);
-    record.share = of->share;
-    record.seconds = of->seconds;
-    record.several_hops = of->several_hops;
-    return record;
-  }
-
   summary::StaleSource stale(const StaleSource& source, const Episode& episode,
                              const Json& result) const {
     summary::StaleSource record =
@@ -500,7 +485,19 @@ class DiagnosisWriter {
 
 }  // namespace
 
-void add_diagnosis(const Run& run, const Diagnosis& diagnosis, Analysis& analysis) {
+summary::Limit record_of(const Run& run, const Limit& limit) {
+  return DiagnosisWriter(run).limit(limit);
+}
+
+summary::Delay record_of(const Run& run, const std::optional<Delay>& delay) {
+  return DiagnosisWriter(run).delay(delay);
+}
+
+summary::StaleSource record_of(const Run& run, const StaleSource& source) {
+  return DiagnosisWriter(run).stale_source(source);
+}
+
+void add_diagnosis(const Run& run, const Diagnosed& diagnosis, Analysis& analysis) {
   const summary::Diagnosis record = DiagnosisWriter(run).diagnosis(diagnosis, analysis.result);
   analysis.result["diagnosis"] = summary::json_of<summary::Form::result>(record);
   for (const summary::Episode& each : record.episodes) {

@@ -1,14 +1,18 @@
 // `diagnosis` and `resources` of result.json.
 #pragma once
 
-#include "sim/run/diagnosis/diagnosis.hpp"
+#include "sim/run/diagnosis/diagnose.hpp"
 #include "sim/run/result/result.hpp"
 
 namespace faultline {
 
+summary::Limit record_of(const Run& run, const Limit& limit);
+summary::Delay record_of(const Run& run, const std::optional<Delay>& delay);
+summary::StaleSource record_of(const Run& run, const StaleSource& source);
+
 /// Adds `diagnosis`, and the outages that hit only some keys. The result must already have its
 /// workloads and its checks.
-void add_diagnosis(const Run& run, const Diagnosis& diagnosis, Analysis& analysis);
+void add_diagnosis(const Run& run, const Diagnosed& diagnosis, Analysis& analysis);
 
 /// Returns the resources of each phase, by its name.
 Json resources_json(const Run& run);

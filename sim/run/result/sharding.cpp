@@ -43,7 +43,7 @@ class ShardAnalyst : public ShardedService {
  public:
   using ShardedService::ShardedService;
 
-  summary::Sharding sharding(const Diagnosis& diagnosis) const {
+  summary::Sharding sharding(std::span<const Episode> episodes) const {
     summary::Sharding record;
     record.name = service_.name();
     for (const Resharding& each : layout_.reshardings)
@@ -53,7 +53,7 @@ class ShardAnalyst : public ShardedService {
       (of_leader ? record.leader_moves : record.reshardings).push_back(operation(each));
     }
     if (has_shards()) {
-      record.hot_shard = hot_shard(diagnosis);
+      record.hot_shard = hot_shard(episodes);
       record.fan_out = fan_out();
     }
     return record;
@@ -139,14 +139,13 @@ class ShardAnalyst : public ShardedService {
 
   /// Looks at the worst episode in which the store was the limit, or else at the time from which
   /// its keys have their final popularity.
-  std::optional<summary::HotShard> hot_shard(const Diagnosis& diagnosis) const {
+  std::optional<summary::HotShard> hot_shard(std::span<const Episode> episodes) const {
     constexpr double min_factor = 1.5;
-    const auto episode = std::ranges::find_if(diagnosis.episodes, [&](const Episode& each) {
+    const auto episode = std::ranges::find_if(episodes, [&](const Episode& each) {
       return each.limit && each.limit->usage.key.of == position_;
     });
-    const TimeWindow time = episode == diagnosis.episodes.end()
-                                ? quiet_time(after_last_change_of_keys())
-                                : TimeWindow{episode->from(), episode->to()};
+    const TimeWindow time = episode == episodes.end() ? quiet_time(after_last_change_of_keys())
+                                                      : TimeWindow{episode->from(), episode->to()};
     const std::vector<const RequestSpan*> calls = calls_in(time);
     if (calls.empty()) return {};
     std::map<std::uint32_t, double> by_shard;
@@ -300,11 +299,10 @@ class ShardAnalyst : public ShardedService {
 
 }  // namespace
 
-summary::Named<summary::Sharding> sharding_of(const Run& run, const Diagnosis& diagnosis) {
+summary::Named<summary::Sharding> sharding_of(const Run& run, std::span<const Episode> episodes) {
   summary::Named<summary::Sharding> all;
   for (OwnerId i = 0; i < run.services().size(); ++i) {
-    if (auto own = ShardAnalyst(run, i).sharding(diagnosis); !is_blank(own))
-      all.add(std::move(own));
+    if (auto own = ShardAnalyst(run, i).sharding(episodes); !is_blank(own)) all.add(std::move(own));
   }
   return all;
 }

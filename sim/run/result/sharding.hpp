@@ -11,6 +11,6 @@ namespace faultline {
 std::optional<summary::BlockedShards> blocked_shards(const Run& run, const Episode& episode);
 
 /// Returns the moves, the hot shard and the fan-out of each service that had any.
-summary::Named<summary::Sharding> sharding_of(const Run& run, const Diagnosis& diagnosis);
+summary::Named<summary::Sharding> sharding_of(const Run& run, std::span<const Episode> episodes);
 
 }  // namespace faultline
