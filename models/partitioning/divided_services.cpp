@@ -108,7 +108,7 @@ void ShardingRules::before_settle(const ScenarioDraft& draft, ServiceSettings& s
                 fmt::format("{}B", draft.value_size_for(service)), ".");
   }
   if (!partitions_keys(list)) return;
-  if (implements(*service.model, ShardRouter::interface_name))
+  if (routes_shards(*service.model))
     static_cast<sharded::Parameters*>(service.parameters.get())->placement.tenants =
         service.tenants;
   if (routes) static_cast<sharded::Parameters*>(service.parameters.get())->is_of_cluster = true;

@@ -446,6 +446,14 @@ inline bool implements(const Model& model, std::string_view interface_name) {
   return std::ranges::count(model.implements(), interface_name) > 0;
 }
 
+/// Marks the model that routes for a service with "shards".
+struct ShardRouter {
+  static constexpr std::string_view interface_name = "shard router";
+};
+inline bool routes_shards(const Model& model) {
+  return implements(model, ShardRouter::interface_name);
+}
+
 /// Whether it only manages its upstream, as an autoscaler does.
 inline bool is_controller(const Model& model) { return !model.answers() && !model.consumes(); }
 

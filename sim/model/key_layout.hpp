@@ -23,11 +23,6 @@ struct ResizableRing {
   static constexpr std::string_view interface_name = "resizable ring";
 };
 
-/// Marks the model that routes for a service with "shards".
-struct ShardRouter {
-  static constexpr std::string_view interface_name = "shard router";
-};
-
 /// The place of a key among ranges that are cut for `keys`. An application puts a table's number
 /// above the row, and every table is cut at the same rows.
 constexpr Key range_position(Key key, std::uint64_t keys) {

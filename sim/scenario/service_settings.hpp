@@ -55,6 +55,8 @@ struct ServiceSettings : Conduct {
   std::vector<Later> later{};  ///< They ascend in time.
 
   bool is_cluster() const { return !cluster_hosts.empty(); }
+  /// Whether it is the routers of a cluster. The other part, the map store, has no upstream.
+  bool is_router() const { return !part_of.empty() && !upstreams.empty(); }
   /// The name under which the scenario knows it.
   const std::string& written_name() const { return part_of.empty() ? name : part_of; }
   /// The name under which the time that requests spend in it is reported.

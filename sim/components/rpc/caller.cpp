@@ -4,7 +4,6 @@
 
 #include "sim/components/rpc/library/client_library.hpp"
 #include "sim/components/rpc/rpc_call.hpp"
-#include "sim/model/key_layout.hpp"
 #include "sim/model/key_map.hpp"
 
 namespace faultline {
@@ -30,7 +29,7 @@ std::optional<HedgingDelay> hedging_of(const CallSettings& settings) {
 }
 
 bool has_routers(const Upstream& upstream) {
-  return upstream.model != nullptr && implements(*upstream.model, ShardRouter::interface_name);
+  return upstream.model != nullptr && routes_shards(*upstream.model);
 }
 
 }  // namespace
@@ -97,7 +96,7 @@ Caller::Caller(Context& context, const Upstream& upstream, const CallSettings& s
   connections_ = connect(endpoint_, settings.connection, settings.timeout);
   turn_ = context.number();
   if (settings.client == ClientMode::driver && health_ && !replicas_ && has_routers(upstream))
-    connect_timeout_ = connect_timeout_.value_or(router_connect_timeout);
+    connect_timeout_ = connect_timeout_.value_or(driver_connect_timeout);
   if (upstream.resolver != nullptr) {
     resolver_.emplace(context.endpoint(), upstream, context.number(), health());
   }

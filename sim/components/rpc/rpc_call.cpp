@@ -10,7 +10,7 @@
 #include "sim/components/transactions/route.hpp"
 #include "sim/components/transport/connections.hpp"
 #include "sim/components/transport/tcp_layer.hpp"
-#include "sim/model/key_layout.hpp"
+#include "sim/model/catalog.hpp"
 #include "sim/model/node.hpp"
 #include "sim/model/obstacle.hpp"
 

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "sim/model/key_layout.hpp"
 #include "sim/record/record_json.hpp"
 #include "sim/scenario/json/json_parser.hpp"
 #include "sim/scenario/json/strict.hpp"
@@ -27,7 +26,7 @@ const Json& declared(std::string_view model, const char* key) {
 std::set<std::string> reasons_at(const ServiceSettings& service, const Concern& concern,
                                  const Diagnosis& diagnosis, const Scenario& scenario) {
   // A router can cure what is wrong with its shards.
-  const bool is_router = implements(*service.model, ShardRouter::interface_name);
+  const bool is_router = routes_shards(*service.model);
   const std::string& name = is_router ? scenario.services[service.upstreams[0]].name : service.name;
   const Episode& episode = concern.episode;
   const Indicator& symptom = concern.symptom;

@@ -97,7 +97,7 @@ const BlockedAttempt* decisive_attempt(const ChargeLedger& ledger, const Operati
 /// Returns the span of the service that made the attempt, directly or through a store's routers.
 const RequestSpan& client_span(const Run& run, const BlockedAttempt& attempt) {
   const RequestSpan& caller = run.request_spans()[attempt.parent];
-  const bool is_router = !run.scenario().services[caller.service].part_of.empty();
+  const bool is_router = run.scenario().services[caller.service].is_router();
   return is_router && caller.parent != RequestSpan::root ? run.request_spans()[caller.parent]
                                                          : caller;
 }

@@ -225,8 +225,8 @@ Charge ChargeLedger::wire(const RequestSpan& span, bool back, Time end) const {
   if (lost) return at_service(Charge::Kind::unreachable, span.service);
   // The way to the routers of a store is a part of the way to that store.
   const ServiceSettings& service = run_.scenario().services[span.service];
-  const bool is_router = !service.part_of.empty() && !service.upstreams.empty();
-  return at_service(Charge::Kind::network, is_router ? service.upstreams.front() : span.service);
+  return at_service(Charge::Kind::network,
+                    service.is_router() ? service.upstreams.front() : span.service);
 }
 
 void ChargeLedger::charge_span(std::uint32_t id, Time end, Nanoseconds& into) const {

@@ -11,7 +11,6 @@
 #include "sim/components/rpc/library/settings.hpp"
 #include "sim/core/lists.hpp"
 #include "sim/core/plain_text.hpp"
-#include "sim/model/key_layout.hpp"
 #include "sim/run/diagnosis/reigns.hpp"
 #include "sim/run/diagnosis/settings_in_force.hpp"
 #include "sim/run/diagnosis/triggers.hpp"
@@ -34,11 +33,13 @@ bool is_clients_choice(const ObstacleKind& kind) {
   return std::ranges::count(names, kind.name) > 0 && &kind != &peer_backs_off;
 }
 
-/// Whether it sets no timeout that takes the place of the one for connecting to routers.
-bool has_default_connect_timeout(const ServiceSettings& caller) {
-  return caller.parameter("connect_timeout") == ParameterValue() &&
+/// Whether `driver_connect_timeout` is what ends the attempts of `caller` at a silent node.
+bool has_driver_connect_timeout(const ServiceSettings& caller, const ServiceSettings& called) {
+  return routes_shards(*called.model) && called.library == nullptr &&
+         is_set_to(caller, ParameterInfo::Role::client_mode, "driver") &&
+         caller.parameter("connect_timeout") == ParameterValue() &&
          parse_duration(std::get<std::string>(caller.parameter("timeout"))) >
-             router_connect_timeout;
+             driver_connect_timeout;
 }
 
 /// What the library does to meet such an obstacle, as a relative clause; empty if that is unclear.
@@ -111,7 +112,7 @@ std::string CauseWording::callers(const BlockedAttempt& attempt) const {
   if (attempt.parent == RequestSpan::root) return "clients";
   const RequestSpan& span = run_.request_spans()[attempt.parent];
   const ServiceSettings& caller = scenario_.services[span.service];
-  if (caller.part_of.empty() || caller.embedded) return "clients";
+  if (!caller.is_router() || caller.embedded) return "clients";
   return fmt::format("routers (such as {})", run_.world().endpoint(span.to).name());
 }
 
@@ -264,14 +265,12 @@ std::vector<std::string> CauseWording::assumptions(const Episode& of) const {
   }
   for (const Blockage& each : of.blockages) {
     const OwnerId by = caller(of, each.example);
-    const ServiceSettings& called = scenario_.services[each.service];
-    const bool is_dead_router = each.example.obstacle.kind == &obstacles::dead_node &&
-                                implements(*called.model, ShardRouter::interface_name);
-    if (is_dead_router && each.share >= min_client_share && called.library == nullptr &&
-        is_service(by) && has_driver(by) && has_default_connect_timeout(scenario_.services[by]))
+    if (each.example.obstacle.kind == &obstacles::dead_node && each.share >= min_client_share &&
+        is_service(by) &&
+        has_driver_connect_timeout(scenario_.services[by], scenario_.services[each.service]))
       add_once(all,
                fmt::format("that {} gives up on a silent router after {:g} s (connect_timeout)",
-                           name(by), seconds(router_connect_timeout)));
+                           name(by), seconds(driver_connect_timeout)));
   }
   for (OwnerId service = 0; service < scenario_.services.size(); ++service) {
     const ServiceSettings& store = scenario_.services[service];

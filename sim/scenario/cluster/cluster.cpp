@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "sim/components/rpc/settings.hpp"
-#include "sim/model/key_layout.hpp"
 
 namespace faultline {
 
@@ -15,8 +14,8 @@ bool can_be_sharded(const Model& model) {
 }
 
 const Model* shard_router(const Catalog& catalog) {
-  const auto found = std::ranges::find_if(
-      catalog, [](const Model* model) { return implements(*model, ShardRouter::interface_name); });
+  const auto found =
+      std::ranges::find_if(catalog, [](const Model* model) { return routes_shards(*model); });
   return found == catalog.end() ? nullptr : *found;
 }
 

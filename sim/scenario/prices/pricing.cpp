@@ -12,7 +12,6 @@
 #include "sim/core/lists.hpp"
 #include "sim/core/plain_text.hpp"
 #include "sim/core/units.hpp"
-#include "sim/model/key_layout.hpp"
 #include "sim/scenario/changes/spare_hosts.hpp"
 #include "sim/scenario/prices/managed_services.hpp"
 #include "sim/scenario/prices/unused_prices.hpp"
@@ -136,7 +135,7 @@ class HostPricer {
     if (is_name_server) own.billing.pays_for_hosts = false;
     own.is_library = service.model->answers() && !is_name_server;
     for (const ServiceSettings& each : scenario_.services) {
-      const bool routes = implements(*each.model, ShardRouter::interface_name);
+      const bool routes = routes_shards(*each.model);
       if (routes ? std::ranges::count(each.upstreams | std::views::take(1), position) > 0
                  : &each == &service)
         own.data_size = std::max(own.data_size, size_parameter(each, "data_size").value_or(0));

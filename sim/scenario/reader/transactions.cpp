@@ -6,7 +6,6 @@
 
 #include "sim/components/storage/conditional_write.hpp"
 #include "sim/components/transactions/messages.hpp"
-#include "sim/model/key_layout.hpp"
 #include "sim/scenario/presets/presets.hpp"
 #include "sim/scenario/reader/check_kinds.hpp"
 
@@ -60,8 +59,8 @@ std::string why_no_transaction(std::span<const ServiceSettings> services,
   for (const ServiceSettings& router : services) {
     // Other services than the target may have an unknown model, or no upstream.
     if (router.model == nullptr || router.upstreams.empty()) continue;
-    if (implements(*router.model, ShardRouter::interface_name) && !serves(router, transaction) &&
-        is_interactive && &services[router.upstreams.front()] == &store)
+    if (routes_shards(*router.model) && !serves(router, transaction) && is_interactive &&
+        &services[router.upstreams.front()] == &store)
       return fmt::format(
           "{} has no transactions with salts, lost_after or during_move: dual_write (remove it)",
           name);

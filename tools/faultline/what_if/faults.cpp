@@ -9,7 +9,6 @@
 
 #include "sim/core/plain_text.hpp"
 #include "sim/experiment/cap/partitions.hpp"
-#include "sim/model/key_layout.hpp"
 #include "sim/scenario/cluster/leader_placement.hpp"
 #include "sim/scenario/fault/roles.hpp"
 #include "sim/scenario/fault/stamping_clients.hpp"
@@ -53,8 +52,7 @@ bool moves_clients(const Scenario& scenario, const Targets& lost) {
   bool moves = false;
   for (std::size_t i = 0; i < scenario.workloads.size(); ++i) {
     const auto& model = *scenario.services[target_of(scenario, i)].model;
-    if (!model.keeps_data() && !is_broker(model) && !implements(model, ShardRouter::interface_name))
-      return false;
+    if (!model.keeps_data() && !is_broker(model) && !routes_shards(model)) return false;
     const auto& sites = scenario.workloads[i].from;
     moves |= std::ranges::any_of(sites, is_lost) && !std::ranges::all_of(sites, is_lost);
   }

@@ -58,6 +58,6 @@ struct LibrarySettings {
 
 /// A service's driver drops a silent router from its list of hosts after this long. It is the
 /// connect_timeout that the preset postgres assumes for libpq.
-inline constexpr Duration router_connect_timeout = std::chrono::seconds(2);
+inline constexpr Duration driver_connect_timeout = std::chrono::seconds(2);
 
 }  // namespace faultline
