@@ -23,11 +23,12 @@ struct ResizableRing {
   static constexpr std::string_view interface_name = "resizable ring";
 };
 
-/// The place of a key among ranges that are cut for `keys`. An application puts a table's number
-/// above the row, and every table is cut at the same rows.
+/// An application puts a table's number above the row, so each table has this many keys.
+inline constexpr Key keys_per_table = Key{1} << 40U;
+
+/// The place of a key among ranges that are cut for `keys`. Every table is cut at the same rows.
 constexpr Key range_position(Key key, std::uint64_t keys) {
-  constexpr Key table_size = Key{1} << 40U;
-  return keys > table_size ? key : key % table_size;
+  return keys > keys_per_table ? key : key % keys_per_table;
 }
 
 /// A change of the number of shards or ring members: the last ones join, or leave.

@@ -5,6 +5,7 @@
 
 #include "models/partitioning/sharded/chunks.hpp"
 #include "sim/core/text.hpp"
+#include "sim/model/key_layout.hpp"
 
 namespace faultline::sharded {
 
@@ -15,7 +16,7 @@ ShardMap::ShardMap(const PartitionerSettings& settings, std::uint32_t shards, st
       ordered_(settings.kind == PartitionerKind::range ||
                settings.kind == PartitionerKind::composite),
       by_row_(ordered_ || settings.kind == PartitionerKind::geographic),
-      table_bits_(settings.by_row && keys <= Key{1} << 40U ? Key{0xFFF} << 40U : 0) {}
+      table_bits_(settings.by_row && keys <= keys_per_table ? 0xFFF * keys_per_table : 0) {}
 
 ShardMap::ShardMap(const ShardMap& other)
     : KeyMap(other),

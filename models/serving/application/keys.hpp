@@ -47,7 +47,7 @@ struct Scope {
     return each;
   }
   bool holds(std::uint32_t route) const { return connection_to(route) != nullptr; }
-  Key key() const { return Key{table} << 40U | row; }
+  Key key() const { return table * keys_per_table | row; }
 };
 
 /// What keys are derived from.

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/model/key_layout.hpp"
 #include "sim/model/key_tags.hpp"
 
 namespace faultline {
@@ -27,7 +28,7 @@ struct Tenants {
   std::optional<std::uint32_t> of(Key key) const {
     if (const Key tag = tagged_tenant(key); tag < all.size())
       return static_cast<std::uint32_t>(tag);
-    const Key row = key % (Key{1} << 40U);
+    const Key row = key % keys_per_table;
     if (row < all.front().first || row >= all.back().first + all.back().count) return std::nullopt;
     const auto next = std::ranges::upper_bound(all, row, {}, &Tenant::first);
     return static_cast<std::uint32_t>(next - all.begin() - 1);
@@ -39,7 +40,7 @@ struct Tenants {
     if ((key & tenant_tag_mask) != 0 || !of(key)) return;
     const Tenant& own = owner(key);
     length = static_cast<std::uint32_t>(std::min<std::uint64_t>(length, own.count));
-    from = std::min(from, key - key % (Key{1} << 40U) + own.first + own.count - length);
+    from = std::min(from, key - key % keys_per_table + own.first + own.count - length);
   }
 };
 

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "sim/core/to_size.hpp"
+#include "sim/model/key_layout.hpp"
 #include "sim/model/key_tags.hpp"
 #include "sim/run/result/digest.hpp"
 #include "sim/run/result/result.hpp"
@@ -40,8 +41,8 @@ std::string nanoseconds(Time at) {
 /// "table2" and 17. A key has the number of its table, if any, above 40 bits of row; bit 52 marks
 /// a cached copy, and higher bits a node's own bookkeeping.
 std::pair<std::string, Key> table_and_row(Key key) {
-  const Key table = (key & ~tenant_tag_mask) >> 53U == 0 ? key >> 40U & 0xFFFU : 0;
-  return {table == 0 ? "rows" : fmt::format("table{}", table), key & ((Key{1} << 40U) - 1)};
+  const Key table = (key & ~tenant_tag_mask) >> 53U == 0 ? key / keys_per_table & 0xFFFU : 0;
+  return {table == 0 ? "rows" : fmt::format("table{}", table), key % keys_per_table};
 }
 
 std::string_view service_name_of(const Endpoint& endpoint) {
