@@ -149,23 +149,23 @@ std::vector<std::string> flat_notes(const std::vector<PlotLine>& lines, const Pl
                  &findings::Finding::text);
 }
 
-findings::Page page_of_chart(const std::vector<PlotLine>& all, const PlotPoints& points,
+findings::Page page_of_chart(const std::vector<PlotLine>& lines, const PlotPoints& points,
                              const PlotOptions& options) {
   findings::Page page;
-  std::vector<PlotLine> lines = all;
-  std::erase_if(lines, [&](const PlotLine& each) { return each.metric == options.against; });
-  if (lines.empty()) return page;
-  const PlotLine& main = *std::ranges::max_element(lines, {}, [](const PlotLine& line) {
+  std::vector<PlotLine> drawn = lines;
+  std::erase_if(drawn, [&](const PlotLine& each) { return each.metric == options.against; });
+  if (drawn.empty()) return page;
+  const PlotLine& main = *std::ranges::max_element(drawn, {}, [](const PlotLine& line) {
     return std::tuple(line.trend == Trend::changes, line.relative_change(), line.points.size());
   });
   const bool changes = main.trend == Trend::changes && main.relative_change() > 0;
-  const std::string extreme = !options.cdf.empty() ? tail_sentence(lines)
+  const std::string extreme = !options.cdf.empty() ? tail_sentence(drawn)
                               : changes            ? extreme_sentence(main, options)
                                                    : "";
   if (!extreme.empty())
     page.findings.push_back({.harm = extreme, .caveats = failures_of(main), .id = "extreme"});
-  page.findings.append_range(flat_findings(lines, /*is_caption=*/false, points, options));
-  page.tables = {table_of(all, main, options)};
+  page.findings.append_range(flat_findings(drawn, /*is_caption=*/false, points, options));
+  page.tables = {table_of(lines, main, options)};
   return page;
 }
 

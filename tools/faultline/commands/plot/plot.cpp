@@ -15,7 +15,6 @@
 #include "sim/experiment/refuse.hpp"
 #include "sim/experiment/sweep/tables.hpp"
 #include "sim/run/result/write.hpp"
-#include "sim/summary/look_up.hpp"
 
 #include "tools/faultline/commands/drawing.hpp"
 #include "tools/faultline/commands/lesson.hpp"
@@ -23,12 +22,11 @@
 #include "tools/faultline/commands/plot/chart.hpp"
 #include "tools/faultline/commands/plot/lines.hpp"
 #include "tools/faultline/commands/plot/operations.hpp"
-#include "tools/faultline/commands/plot/runs.hpp"
+#include "tools/faultline/commands/plot/provoke.hpp"
 #include "tools/faultline/screens/page_screen.hpp"
 #include "tools/faultline/terminal/browser.hpp"
 #include "tools/faultline/terminal/console.hpp"
 #include "tools/faultline/what_if/setup.hpp"
-#include "tools/faultline/what_if/study.hpp"
 
 namespace faultline {
 namespace plot {
@@ -173,96 +171,10 @@ void settle_axes(PlotOptions& options, const PlotPoints& points) {
     options.phase_of_shares = "during";
 }
 
-/// After `run etcd --out etcd`, the word means the stored results only if they can answer.
-PlotPoints checked_points(PlotOptions& options) {
-  const auto checked = [&](bool prefers_stored) {
-    PlotPoints points = points_of(options, prefers_stored);
-    for (const PlotPoint& point : points.all) check_scenario(point, options);
-    if (options.show.empty()) {
-      settle_axes(options, points);
-    } else {
-      check_show(options, points);
-    }
-    return points;
-  };
-  if (!std::ranges::all_of(options.run.scenarios, holds_results)) return checked(false);
-  try {
-    return checked(true);
-  } catch (const BadInput&) {
-    return checked(false);
-  }
-}
-
 int write_lesson(const PlotOptions& options, const Json& size) {
   check_output_file(options.run.out, options.run.scenarios);
   return draw_lesson(options.run, options.lesson,
                      {{"size", size}, {"title", options.title}, {"heading", csv_heading}});
-}
-
-/// A chart with its runs, and with the defaults of its options.
-struct SimulatedChart {
-  PlotOptions options;
-  PlotPoints points = checked_points(options);
-  Json chart{};
-
-  /// Throws Unfinished.
-  void simulate() {
-    if (const int status = run_points(points.all, options); status != exit_ok)
-      throw Unfinished{status};
-    chart = chart_of(points, options);
-    chart["notes"] = Json::array();
-  }
-  const Json& provocations() const { return provocations_of(lines_of(chart, options), options); }
-  /// Whether it still has every line, and the values of its first metric are not all alike.
-  bool shows_more_than(const SimulatedChart& other) const {
-    const std::vector<PlotLine> lines = lines_of(chart, options);
-    std::vector<double> values;
-    for (const PlotLine& line : lines) {
-      for (const PlotLine::Point& point : line.points) {
-        if (line.metric == options.y[0] && point.value.known()) values.push_back(point.value);
-      }
-    }
-    return lines.size() >= lines_of(other.chart, other.options).size() && !values.empty() &&
-           (values.size() == 1 || std::ranges::min(values) < 0.95 * std::ranges::max(values));
-  }
-};
-
-/// Replaces a chart that shows next to nothing with that of the first usual condition that provokes
-/// its metric. A file and a rising load stay as they were asked, and so does whatever was typed.
-void provoke(SimulatedChart& drawn, const PlotOptions& typed) {
-  const auto has_fault = [](const what_if::Edits& edits) {
-    return std::ranges::any_of(edits, what_if::is_incident);
-  };
-  what_if::Edits given = typed.run.overrides;
-  given.insert(given.end(), {typed.x, typed.series});
-  if (typed.run.no_reruns || is_one_of(typed.x_name(), {"load", "throughput"}) ||
-      std::ranges::any_of(typed.run.scenarios, what_if::names_file))
-    return;
-  // A flat line whose reason is known is an answer.
-  const std::vector<PlotLine> lines = lines_of(drawn.chart, drawn.options);
-  if (lines.empty() || !why_flat({lines.front()}, drawn.points, drawn.options).empty()) return;
-  for (const Json& condition : member_at(drawn.provocations(), {"conditions"})) {
-    const what_if::Edits edits = condition["edits"];
-    if (what_if::merged(given, edits).size() < given.size() + edits.size() ||
-        (has_fault(given) && has_fault(edits)))
-      continue;
-    PlotOptions options = typed;
-    options.run.overrides.append_range(edits);
-    try {
-      SimulatedChart tried{options};
-      tried.simulate();
-      if (!tried.provocations().is_null() || !tried.shows_more_than(drawn)) continue;
-      tried.chart["notes"].push_back(
-          fmt::format("The runs have {}, since the effect hardly shows otherwise.",
-                      as_typed(condition["when"])));
-      console().warn(
-          fmt::format("{} hardly shows as typed, so the chart adds {} (--no-reruns adds nothing)",
-                      typed.y[0], what_if::options_text(edits)));
-      drawn = std::move(tried);
-      return;
-    } catch (const BadInput&) {  // The condition does not fit these designs.
-    }
-  }
 }
 
 int write_chart(const PlotOptions& typed, const Json& size) {
@@ -328,6 +240,26 @@ int draw(PlotOptions& options) {
 }
 
 }  // namespace
+
+PlotPoints checked_points(PlotOptions& options) {
+  const auto checked = [&](bool prefers_stored) {
+    PlotPoints points = points_of(options, prefers_stored);
+    for (const PlotPoint& point : points.all) check_scenario(point, options);
+    if (options.show.empty()) {
+      settle_axes(options, points);
+    } else {
+      check_show(options, points);
+    }
+    return points;
+  };
+  if (!std::ranges::all_of(options.run.scenarios, holds_results)) return checked(false);
+  try {
+    return checked(true);
+  } catch (const BadInput&) {
+    return checked(false);
+  }
+}
+
 }  // namespace plot
 
 int plot_command(plot::PlotOptions options) {
