@@ -124,7 +124,7 @@ Names regions_of(const Summary& run) {
 }
 
 /// A stored study has results, and no scenarios.
-MetricOwners metric_owners(const Summary& run) {
+MetricOwners owners_in_result(const Summary& run) {
   MetricOwners owners;
   for (const Workload& workload : run.workloads) {
     MetricOwner& owner = owners.emplace_back(workload.name);
@@ -238,7 +238,7 @@ Names usual_metrics(const std::vector<StudiedCondition>& conditions) {
 std::vector<Row> rows_of_metric(const ComparedRuns& runs, const std::string& metric,
                                 const Names& by) {
   const auto found = collect(
-      runs, [&](const auto& run) { return find_metric(metric_owners(run.summary), metric); });
+      runs, [&](const auto& run) { return find_metric(owners_in_result(run.summary), metric); });
   // Designs may give their one workload, or their one service with this metric, different names.
   bool is_named = false;
   for (const auto& [run, own] : std::views::zip(runs, found)) {

@@ -2,6 +2,7 @@
 // search. Aliases are data in metrics.json.
 #pragma once
 
+#include <algorithm>
 #include <functional>
 #include <string>
 #include <vector>
@@ -39,6 +40,11 @@ using MetricOwners = std::vector<MetricOwner>;
 
 /// Returns the workloads, and then the services.
 MetricOwners metric_owners(const Scenario& scenario);
+
+/// Returns the METRIC of `METRIC [of SUBJECT] [in REGION]` where the owners are not known yet.
+inline std::string bare_metric(const std::string& text) {
+  return text.substr(0, std::min(text.find(" of "), text.find(" in ")));
+}
 
 /// The path that an alias stands for. Any other name is returned unchanged.
 std::string expand_metric_alias(const std::string& name);

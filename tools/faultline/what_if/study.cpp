@@ -80,8 +80,7 @@ void add_expectations(Edits& edits, const Variant& design, const Variant& condit
     const bool is_named = std::ranges::contains(names, Json(condition.name)) ||
                           (condition.edits.empty() && std::ranges::contains(names, Json("normal")));
     if (is_named) edits.push_back(fmt::format("/expect/{}/conditions=all", i));
-    const std::string text = string_at(all[i], {"metric"});
-    const std::string name = text.substr(0, std::min(text.find(" of "), text.find(" in ")));
+    const std::string name = bare_metric(string_at(all[i], {"metric"}));
     const std::string path = expand_metric_alias(name);
     if (has_phases && (is_named || names.is_null()) && !all[i].contains("phase") &&
         is_diluted_over_time(path, unit_of_metric(path)) && !name.starts_with("resilience.") &&
