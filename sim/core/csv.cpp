@@ -16,6 +16,7 @@
 #include "sim/core/sandbox.hpp"
 #include "sim/core/text.hpp"
 #include "sim/core/to_size.hpp"
+#include "sim/core/try_to.hpp"
 
 namespace faultline {
 namespace {
@@ -57,11 +58,7 @@ bool is_empty_row(const CsvRow& row) {
 
 /// False if the row is malformed.
 bool try_next(CsvScanner& scanner, CsvRow& row) {
-  try {
-    return scanner.next(row);
-  } catch (const CsvError&) {
-    return false;
-  }
+  return try_to<CsvError>([&] { return scanner.next(row); }).value_or(false);
 }
 
 /// The cells of the next line alone, so that a quote in a comment takes no further lines with it.
@@ -287,12 +284,11 @@ void CsvTable::find_units() {
   Skipped skipped;
   CsvRow first;
   CsvRow second;
-  try {
-    if (header_.empty() || !next(scanner, first, skipped) || !next(scanner, second, skipped))
-      return;
-  } catch (const CsvError&) {
-    return;  // The reader of the rows reports it.
-  }
+  const auto read_two = [&] {
+    return next(scanner, first, skipped) && next(scanner, second, skipped);
+  };
+  // The reader of the rows reports a malformed row.
+  if (header_.empty() || !try_to<CsvError>(read_two).value_or(false)) return;
   if (is_unit_row(first, second)) units_ = std::move(first);
 }
 

@@ -6,6 +6,7 @@
 
 #include "sim/core/plain_text.hpp"
 #include "sim/core/text.hpp"
+#include "sim/core/try_to.hpp"
 #include "sim/core/units.hpp"
 #include "sim/scenario/json/json_parser.hpp"
 
@@ -60,12 +61,8 @@ class Importer {
   /// A bad answer is reported when the scenario is read.
   std::optional<double> answer(const std::string& pointer, Unit unit) const {
     if (!answers_.contains(pointer) || !answers_[pointer].is_string()) return std::nullopt;
-    try {
-      const double value = parse_quantity(answers_[pointer].get<std::string>(), unit);
-      return value > 0 ? std::optional(value) : std::nullopt;
-    } catch (const BadValue&) {
-      return std::nullopt;
-    }
+    const double value = try_parse_quantity(answers_[pointer].get<std::string>(), unit).value_or(0);
+    return value > 0 ? std::optional(value) : std::nullopt;
   }
 
   void find_sampling_weight() {

@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "sim/core/try_to.hpp"
 #include "sim/experiment/refuse.hpp"
 #include "sim/scenario/json/standardized.hpp"
 #include "sim/scenario/reader/reader.hpp"
@@ -266,11 +267,9 @@ std::vector<TestedStore> reconfigured(const TestedStore& store, const Registry& 
     TestedStore other = store;
     other.name = name.empty() ? kind : fmt::format("{}:{}", kind, name);
     (other.base["services"][store.service] = usual).update(settings);
-    try {
-      other.scenario = read_derived(other.base, other.name, registry);
-    } catch (const BadInput&) {
-      continue;  // For example, a quorum of three does not fit two replicas.
-    }
+    // For example, a quorum of three does not fit two replicas.
+    if (!try_to<BadInput>([&] { other.scenario = read_derived(other.base, other.name, registry); }))
+      continue;
     if (!Json::diff(other.base, store.base).empty()) others.push_back(std::move(other));
   }
   return others;

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "sim/core/sandbox.hpp"
+#include "sim/core/try_to.hpp"
 #include "sim/experiment/hunt/harm.hpp"
 #include "sim/experiment/hunt/recovery.hpp"
 #include "sim/experiment/hunt/visibility.hpp"
@@ -99,11 +100,9 @@ Scenario CandidateRunner::read(const Document& document) const {
 }
 
 std::optional<Scenario> CandidateRunner::read(const Json& json) const {
-  try {
-    return read(Document::parse(json.dump(), options_.scenario));
-  } catch (const BadInput&) {
-    return std::nullopt;
-  }
+  auto found =
+      try_to<BadInput>([&] { return read(Document::parse(json.dump(), options_.scenario)); });
+  return found ? std::optional(std::move(*found)) : std::nullopt;
 }
 
 std::vector<HuntFinding> CandidateRunner::simulate(const std::vector<Json>& candidates,

@@ -5,6 +5,7 @@
 #include <string>
 #include <variant>
 
+#include "sim/core/try_to.hpp"
 #include "sim/core/units.hpp"
 #include "sim/scenario/json/document.hpp"
 #include "sim/scenario/json/overlay.hpp"
@@ -23,15 +24,11 @@ bool is_initial_value(const Scenario& scenario, const std::string& pointer, cons
     });
   }
   const auto rate = [](const Json& json) {
-    return json.is_number()
-               ? json.get<double>()
-               : parse_quantity(json.is_string() ? json.get<std::string>() : "", Unit::rate);
+    if (json.is_number()) return json.get<double>();
+    return try_parse_quantity(json.is_string() ? json.get<std::string>() : "", Unit::rate)
+        .value_or(NAN);
   };
-  try {
-    return *initial == value || std::abs(rate(value) - rate(*initial)) < 1e-9 * rate(value);
-  } catch (const BadValue&) {
-    return false;
-  }
+  return *initial == value || std::abs(rate(value) - rate(*initial)) < 1e-9 * rate(value);
 }
 
 }  // namespace

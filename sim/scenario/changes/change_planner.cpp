@@ -12,6 +12,7 @@
 #include <fmt/ranges.h>
 
 #include "sim/core/lists.hpp"
+#include "sim/core/try_to.hpp"
 #include "sim/scenario/changes/rollouts.hpp"
 #include "sim/scenario/changes/spare_hosts.hpp"
 #include "sim/scenario/changes/store_orders.hpp"
@@ -104,12 +105,11 @@ bool is_live(const ServiceSettings& before, const ServiceSettings& after, const 
   if (!list.find(key)->live || std::holds_alternative<std::monostate>(before.parameter(key))) {
     return false;
   }
-  try {  // a distribution may come from a file that is not found from here
+  // A distribution may come from a file that is not found from here.
+  const auto assign = [&] {
     list.assign(before.model->make_parameters().get(), key, after.parameter(key), ".");
-    return true;
-  } catch (const BadValue&) {
-    return false;
-  }
+  };
+  return try_to<BadValue>(assign).has_value();
 }
 
 /// A cache has either "entries" or "memory", and a stored scenario spells out the default one.

@@ -3,6 +3,7 @@
 #include <cmath>
 
 #include "sim/core/to_size.hpp"
+#include "sim/core/try_to.hpp"
 
 namespace faultline {
 
@@ -18,13 +19,9 @@ std::optional<std::size_t> nodes_meant(const Json& given, std::size_t nodes, Rou
     return std::min(to_size(given.get<std::uint64_t>()), nodes);
   if (!given.is_string() || !given.get_ref<const std::string&>().ends_with('%'))
     return std::nullopt;
-  try {
-    const double share = parse_quantity(given.get<std::string>(), Unit::fraction);
-    if (share >= 0 && share <= 1) return share_of_nodes(share, nodes, rounding);
-    return std::nullopt;
-  } catch (const BadValue&) {
-    return std::nullopt;
-  }
+  const auto share = try_parse_quantity(given.get<std::string>(), Unit::fraction);
+  if (!share || *share < 0 || *share > 1) return std::nullopt;
+  return share_of_nodes(*share, nodes, rounding);
 }
 
 namespace tables {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "sim/core/try_to.hpp"
 #include "sim/core/units.hpp"
 #include "sim/scenario/reader/reading.hpp"
 
@@ -47,11 +48,8 @@ std::optional<double> size_parameter(const ServiceSettings& service, const std::
   const Json value = setting_of(service, name);
   if (value.is_number()) return value.get<double>();
   if (!value.is_string()) return std::nullopt;
-  try {
-    return parse_quantity(value.get<std::string>(), Unit::size);
-  } catch (const BadValue&) {  // a distribution of sizes
-    return std::nullopt;
-  }
+  const auto size = try_parse_quantity(value.get<std::string>(), Unit::size);
+  return size ? std::optional(*size) : std::nullopt;  // It may be a distribution of sizes.
 }
 
 std::optional<double> part_size(const ManagedPrices& row, const ServiceSettings& service) {

@@ -5,6 +5,7 @@
 #include "sim/core/lists.hpp"
 #include "sim/core/plain_text.hpp"
 #include "sim/core/trimmed.hpp"
+#include "sim/core/try_to.hpp"
 #include "sim/scenario/json/overlay.hpp"
 #include "sim/scenario/json/standardized.hpp"
 #include "sim/scenario/reader/check_kinds.hpp"
@@ -117,12 +118,9 @@ struct RegionalExpansion {
     if (!at.contains("arrivals") ||
         !is_one_of(key, {"poisson", "constant", "rate", "burst_rate", "low", "high", "target"}))
       return value;
-    try {
-      return fmt::format("{:.12g}/s",
-                         parse_quantity(as_typed(value), Unit::rate) * (part.to - part.from));
-    } catch (const BadValue&) {
-      return value;  // The reader reports it.
-    }
+    const auto rate = try_parse_quantity(as_typed(value), Unit::rate);
+    if (!rate) return value;  // The reader reports it.
+    return fmt::format("{:.12g}/s", *rate * (part.to - part.from));
   }
 
   bool is_regional(const std::string& service) const {

@@ -9,6 +9,7 @@
 
 #include "sim/core/exports/selector.hpp"
 #include "sim/core/exports/transcript.hpp"
+#include "sim/core/try_to.hpp"
 #include "sim/core/unit_spellings.hpp"
 #include "sim/scenario/workload/load_headings.hpp"
 #include "sim/scenario/workload/trace_times.hpp"
@@ -268,11 +269,8 @@ std::optional<LoadValue> parse_load_value(std::string text) {
     return number ? std::optional(LoadValue{*number, false}) : std::nullopt;
   }
   if (text.ends_with("/m")) text += "in";
-  try {
-    return LoadValue{parse_quantity(text, Unit::rate), true};
-  } catch (const BadValue&) {
-    return std::nullopt;
-  }
+  const auto rate = try_parse_quantity(text, Unit::rate);
+  return rate ? std::optional(LoadValue{*rate, true}) : std::nullopt;
 }
 
 Duration period_of_rows(const std::vector<Time>& distinct) {

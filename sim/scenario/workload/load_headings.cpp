@@ -8,6 +8,7 @@
 
 #include "sim/core/csv_values.hpp"
 #include "sim/core/exports/unit_row.hpp"
+#include "sim/core/try_to.hpp"
 
 namespace faultline {
 namespace {
@@ -57,12 +58,9 @@ std::optional<double> range_in(std::string_view heading) {
   if (open == std::string_view::npos) return std::nullopt;
   std::string range(heading.substr(open + 1, heading.find(']', open) - open - 1));
   if (range.ends_with('m')) range += "in";
-  try {
-    const double length = parse_quantity(range, Unit::duration);
-    return length > 0 ? std::optional(length) : std::nullopt;
-  } catch (const BadValue&) {
-    return std::nullopt;  // a variable of Grafana
-  }
+  // A variable of Grafana is no duration.
+  const double length = try_parse_quantity(range, Unit::duration).value_or(0);
+  return length > 0 ? std::optional(length) : std::nullopt;
 }
 
 }  // namespace

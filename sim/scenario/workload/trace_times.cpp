@@ -8,6 +8,7 @@
 
 #include "sim/core/exports/unit_row.hpp"
 #include "sim/core/random.hpp"
+#include "sim/core/try_to.hpp"
 #include "sim/scenario/workload/trace_dates.hpp"
 
 namespace faultline {
@@ -119,14 +120,10 @@ TraceStamp TraceTimes::parse(const CsvCell& cell, Form& form) {
     form = Form::number;
     return stamp_of_number(text, *value);
   }
-  try {
-    const double value = parse_quantity(text, Unit::duration);
-    if (value < 0 || value > max_trace_seconds) throw refusal();
-    form = Form::duration;
-    return stamp_of(value);
-  } catch (const BadValue&) {
-    throw refusal();
-  }
+  const auto value = try_parse_quantity(text, Unit::duration);
+  if (!value || *value < 0 || *value > max_trace_seconds) throw refusal();
+  form = Form::duration;
+  return stamp_of(*value);
 }
 
 TraceStamp TraceTimes::read(const CsvCell& cell) {

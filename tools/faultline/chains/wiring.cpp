@@ -7,6 +7,7 @@
 #include "models/catalog.hpp"
 #include "sim/core/plain_text.hpp"
 #include "sim/core/same_word.hpp"
+#include "sim/core/try_to.hpp"
 #include "sim/experiment/refuse.hpp"
 #include "sim/experiment/stores/named_stores.hpp"
 #include "sim/scenario/presets/real_names.hpp"
@@ -215,11 +216,8 @@ Chain chain_in(const Json& scenario) {
   if (chain.empty() || !flaw_of(chain).empty() ||
       (chain.size() == 1 && chain[0].part.role != "application"))
     return {};
-  try {
-    return wired(chain, services) == services ? chain : Chain();
-  } catch (const BadValue&) {
-    return {};
-  }
+  const auto is_same = try_to<BadValue>([&] { return wired(chain, services) == services; });
+  return is_same.value_or(false) ? chain : Chain();
 }
 
 Json wiring_edits(const Chain& chain, const Json& before, const Json& edited) {

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "models/catalog.hpp"
+#include "sim/core/try_to.hpp"
 #include "sim/experiment/jobs/command.hpp"
 #include "sim/experiment/jobs/folders.hpp"
 #include "sim/experiment/jobs/run_into.hpp"
@@ -51,12 +52,7 @@ bool replay_failure(const Scenario& scenario, Time at, const std::string& folder
     console().warn("the failure did not recur in a second run (is the model deterministic?)");
     return exit_ok;
   };
-  try {
-    in_child(replay, console());
-    return false;
-  } catch (const ModelFailure&) {
-    return true;
-  }
+  return !try_to<ModelFailure>([&] { in_child(replay, console()); });
 }
 
 std::string prepare_failure_folder(const Scenario& scenario, const std::string& out) {

@@ -10,6 +10,7 @@
 #include "sim/core/same_word.hpp"
 #include "sim/core/sandbox.hpp"
 #include "sim/core/text.hpp"
+#include "sim/core/try_to.hpp"
 #include "sim/experiment/cap/partitions.hpp"
 #include "sim/experiment/refuse.hpp"
 #include "sim/scenario/json/standardized.hpp"
@@ -133,12 +134,7 @@ std::string Question::pointer_of(const std::string& name) const {
 }
 
 bool Question::is_valid() const {
-  try {
-    read();
-    return true;
-  } catch (const BadInput&) {
-    return false;
-  }
+  return try_to<BadInput>([&] { read(); }).has_value();
 }
 
 double Question::longest_timer(const Scenario& calm) const {
@@ -249,12 +245,9 @@ bool Question::warn_if_no_effect(const std::string& pointer, const Edit& setting
   Json settings = document_.root().at(place.parent_pointer());
   for (const Edit& each : line_.edits) {
     if (each.layer != Layer::setting) continue;
-    try {
-      const std::string other = pointer_of(each.name);
-      if (other.starts_with(service)) settings[other.substr(service.size())] = each.value;
-    } catch (const BadValue&) {
-      continue;  // An unknown name is reported when its turn comes.
-    }
+    // An unknown name is reported when its turn comes.
+    const auto other = try_to<BadValue>([&] { return pointer_of(each.name); });
+    if (other && other->starts_with(service)) settings[other->substr(service.size())] = each.value;
   }
   settings[place.back()] = setting.value;
   const std::string why = why_no_effect(place.back(), settings);

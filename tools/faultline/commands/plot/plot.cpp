@@ -10,6 +10,7 @@
 #include <fmt/ranges.h>
 
 #include "sim/core/plain_text.hpp"
+#include "sim/core/try_to.hpp"
 #include "sim/experiment/jobs/batch.hpp"
 #include "sim/experiment/jobs/outputs.hpp"
 #include "sim/experiment/refuse.hpp"
@@ -253,11 +254,8 @@ PlotPoints checked_points(PlotOptions& options) {
     return points;
   };
   if (!std::ranges::all_of(options.run.scenarios, holds_results)) return checked(false);
-  try {
-    return checked(true);
-  } catch (const BadInput&) {
-    return checked(false);
-  }
+  auto stored = try_to<BadInput>([&] { return checked(true); });
+  return stored ? std::move(*stored) : checked(false);
 }
 
 }  // namespace plot

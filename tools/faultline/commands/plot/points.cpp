@@ -10,6 +10,7 @@
 #include "models/catalog.hpp"
 #include "sim/core/sandbox.hpp"
 #include "sim/core/to_size.hpp"
+#include "sim/core/try_to.hpp"
 #include "sim/experiment/jobs/command.hpp"
 #include "sim/experiment/jobs/folders.hpp"
 #include "sim/experiment/refuse.hpp"
@@ -154,11 +155,9 @@ void add_stored_sweep(PlotPoints& points, const std::string& folder, const PlotO
   for (std::size_t i = 0; i < names.size(); ++i) {
     const std::string& pointer = plan.settings().axes[i].pointer();
     if (names[i] == "poisson" || names[i] == "constant") names[i] = "load";
-    try {
-      if (names[i] == options.x || pointer == what_if::axis_key(plan.base().as_run, options.x))
-        along = i;
-    } catch (const BadValue&) {  // refused below, with the names that would do
-    }
+    // An unknown name is refused below, with the names that would do.
+    const auto is_x = [&] { return pointer == what_if::axis_key(plan.base().as_run, options.x); };
+    if (names[i] == options.x || try_to<BadValue>(is_x).value_or(false)) along = i;
   }
   if (along == names.size())
     refuse(folder, fmt::format("holds a sweep (use --x with one of {}, without values)",
