@@ -25,7 +25,7 @@ class CacheScaling final : public ScenarioRules {
     }
     const auto balances_it = [&](const ServiceSettings& other) {
       return other.model->name() == "load_balancer" &&
-             std::ranges::count(other.upstreams, &service - context.services.data()) > 0;
+             std::ranges::contains(other.upstreams, &service - context.services.data());
     };
     out.nodes = service.parameter("contact") == ParameterValue(std::string("by_key")) &&
                 context.own_contact && std::ranges::none_of(context.services, balances_it);

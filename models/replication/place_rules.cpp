@@ -41,13 +41,13 @@ bool check_places(ScenarioDraft& draft, const ServiceSettings& service, const ch
   if (!list) return true;
   std::vector<std::string> known = topology_of(draft).regions;
   for (const Zone& zone : topology_of(draft).zones) {
-    if (std::ranges::count(known, zone.name) == 0) known.push_back(zone.name);
+    if (!std::ranges::contains(known, zone.name)) known.push_back(zone.name);
   }
   for (std::size_t number = 0; number < service.nodes_each(); ++number) {
     known.push_back(service.name + "/" + std::to_string(number));
   }
   for (const std::string& place : places_in(*list)) {
-    if (std::ranges::count(known, place) > 0) continue;
+    if (std::ranges::contains(known, place)) continue;
     draft.refuse(
         service, parameter,
         "unknown region, zone or node \"" + place + "\" (" + suggestion(place, known) + ")");

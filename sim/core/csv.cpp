@@ -170,7 +170,7 @@ const CsvCell& cell_at(const CsvRow& row, std::size_t column) {
 std::string labels_of(const CsvRow& row, std::initializer_list<std::size_t> except) {
   std::string labels;
   for (std::size_t i = 0; i < row.cells.size(); ++i) {
-    if (std::ranges::count(except, i) == 0) labels.append(row.cells[i].text).push_back('\n');
+    if (!std::ranges::contains(except, i)) labels.append(row.cells[i].text).push_back('\n');
   }
   return labels;
 }
@@ -354,7 +354,7 @@ void CsvTable::guess_separator() {
 }
 
 std::optional<std::size_t> CsvTable::column(std::string_view heading) const {
-  const bool exact = std::ranges::find(header_, heading, &CsvCell::text) != header_.end();
+  const bool exact = std::ranges::contains(header_, heading, &CsvCell::text);
   const std::string folded = in_lower_case(heading);
   std::optional<std::size_t> found;
   for (std::size_t i = 0; i < header_.size(); ++i) {
@@ -383,9 +383,7 @@ std::string CsvTable::shown_header() const {
   return fmt::format("{}", fmt::join(names, ", "));
 }
 
-bool CsvTable::may_have_commas() const {
-  return text_.find(separator() == ',' ? '"' : ',') != std::string::npos;
-}
+bool CsvTable::may_have_commas() const { return text_.contains(separator() == ',' ? '"' : ','); }
 
 bool CsvTable::is_comment(const CsvScanner& scanner) const {
   if (!scanner.peek_line().starts_with('#')) return false;

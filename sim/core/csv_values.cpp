@@ -53,7 +53,7 @@ char decimal_mark_of(std::string_view numeral) {
   const std::size_t last = numeral.find_last_of(".,");
   if (last == std::string_view::npos) return 0;
   const char mark = numeral[last];
-  if (numeral.find(other_mark(mark)) != std::string_view::npos) return mark;
+  if (numeral.contains(other_mark(mark))) return mark;
   if (numeral.find(mark) != last) return is_grouped(numeral, mark) ? other_mark(mark) : '\0';
   return is_grouped(numeral, mark) ? '\0' : mark;
 }
@@ -68,7 +68,7 @@ std::string unit_named(std::string_view word, Unit unit) {
        {"mib", "MiB"},   {"gib", "GiB"},         {"percent", "%"}}};
   const auto names = unit_names(unit);
   const auto is_known = [&](std::string_view name) {  // "offset_y" is not in years
-    return std::ranges::count(names, name) > 0 && !is_one_of(name, {"d", "w", "y"});
+    return std::ranges::contains(names, name) && !is_one_of(name, {"d", "w", "y"});
   };
   if (is_known(word)) return std::string(word);
   std::string folded = in_lower_case(word);
@@ -228,7 +228,7 @@ std::string NumberStyle::plain(const CsvCell& cell) const {
   const std::string_view numeral = numeral_of(text);
   const char decimal = decimal_mark_ == 0 ? '.' : decimal_mark_;
   const char grouping = other_mark(decimal);
-  if (numeral.find(grouping) != std::string_view::npos) {
+  if (numeral.contains(grouping)) {
     const std::size_t mark = std::min(numeral.find(decimal), numeral.size());
     if (numeral.find(grouping, mark) != std::string_view::npos ||
         !is_grouped(numeral.substr(0, mark), grouping)) {

@@ -167,9 +167,9 @@ class EmpiricalReader {
       plain_unit_ = split_heading(written, unit_).unit;
       // Beside "rtt (max)", "rtt (min)" is not in minutes.
       const auto is_maximum = [](const CsvCell& cell) {
-        return in_lower_case(cell.text).find("max") != std::string::npos;
+        return in_lower_case(cell.text).contains("max");
       };
-      const bool doubtful = in_lower_case(written).find("minutes") == std::string::npos;
+      const bool doubtful = !in_lower_case(written).contains("minutes");
       if (plain_unit_ == "min" && doubtful && std::ranges::any_of(table_.header(), is_maximum)) {
         plain_unit_.clear();
       }

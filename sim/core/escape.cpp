@@ -52,7 +52,7 @@ std::string escape_controls(std::string_view text, std::string_view allowed) {
   escaped.reserve(text.size());
   while (!text.empty()) {
     const std::string_view character = first_character(text);
-    if (is_control_character(character) && allowed.find(character) == std::string_view::npos) {
+    if (is_control_character(character) && !allowed.contains(character)) {
       escaped += fmt::format("\\u{:04x}", static_cast<unsigned char>(character.back()));
     } else {
       escaped += character;

@@ -22,7 +22,7 @@ std::string in_lower_case(std::string_view text) {
 }
 
 bool is_one_of(std::string_view word, std::initializer_list<std::string_view> words) {
-  return std::ranges::find(words, word) != words.end();
+  return std::ranges::contains(words, word);
 }
 
 std::optional<double> finite_number(std::string_view text) {

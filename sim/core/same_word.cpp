@@ -95,7 +95,7 @@ bool same_word(std::string_view a, std::string_view b) { return folded_path(a) =
 
 std::optional<std::string> word_meant(std::string_view word,
                                       std::span<const std::string> candidates) {
-  if (std::ranges::find(candidates, word) != candidates.end()) return std::string(word);
+  if (std::ranges::contains(candidates, word)) return std::string(word);
   const std::string folded = folded_path(word);
   std::optional<std::string> meant;
   for (const std::string& candidate : candidates) {

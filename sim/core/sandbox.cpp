@@ -11,7 +11,7 @@ namespace faultline {
 namespace {
 
 bool is_confined(const std::string& path, const std::filesystem::path& folder) {
-  if (path.find('\0') != std::string::npos) return false;  // the system would read up to there
+  if (path.contains('\0')) return false;  // the system would read up to there
   std::error_code error;
   const auto real = std::filesystem::weakly_canonical(path, error);
   if (error || !real.string().starts_with((folder / "").string())) return false;

@@ -88,7 +88,7 @@ void skip_total_rows(CsvTable& table, std::size_t column) {
     for (std::size_t i = 0; i < row.cells.size(); ++i) {
       if (!starts_like_number(row.cells[i].text)) continue;
       if (!lines_by_column.contains(i)) lines_by_column[i] = lines_of_totals(table, i);
-      if (std::ranges::count(lines_by_column[i], row.cells[0].line) == 0) return false;
+      if (!std::ranges::contains(lines_by_column[i], row.cells[0].line)) return false;
       has_number = true;
     }
     return has_number;

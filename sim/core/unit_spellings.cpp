@@ -17,8 +17,7 @@ using UnitName = std::optional<std::string>;
 
 /// Whether `word` is one of `words`, which are separated by spaces.
 bool is_among(std::string_view word, std::string_view words) {
-  return word.find(' ') == word.npos &&
-         fmt::format(" {} ", words).find(fmt::format(" {} ", word)) != std::string::npos;
+  return !word.contains(' ') && fmt::format(" {} ", words).contains(fmt::format(" {} ", word));
 }
 
 UnitName time_unit(std::string_view written) {
@@ -94,7 +93,7 @@ bool is_decimal_digit(char c) { return c >= '0' && c <= '9'; }
 
 /// Whether `rest` begins with a separator and exactly three digits.
 bool begins_with_group(std::string_view rest, std::string_view separators) {
-  if (rest.empty() || separators.find(rest.front()) == separators.npos) return false;
+  if (rest.empty() || !separators.contains(rest.front())) return false;
   return std::find_if_not(rest.begin() + 1, rest.end(), is_decimal_digit) - rest.begin() == 4;
 }
 
@@ -106,7 +105,7 @@ bool begins_with_group(std::string_view rest, std::string_view separators) {
   if (!begins_with_group(rest, ",")) {
     throw BadValue(fmt::format(R"("{}" has a decimal comma (write "{}"))", text, decimal));
   }
-  const bool ambiguous = whole.size() + 1 == text.size() && text.find('.') == text.npos;
+  const bool ambiguous = whole.size() + 1 == text.size() && !text.contains('.');
   throw BadValue(
       fmt::format(R"("{}" has a comma (write "{}" without a thousands separator{}))", text, whole,
                   ambiguous ? fmt::format(R"(, or "{}" with a decimal point)", decimal) : ""));
@@ -133,7 +132,7 @@ std::optional<std::string> in_standard_unit(std::string_view text, Unit unit) {
   rest = trimmed(rest);
   const auto names = unit_names(unit);
   UnitName name;
-  if (std::ranges::find(names, rest) != names.end()) {
+  if (std::ranges::contains(names, rest)) {
     name = std::string(rest);
   } else if (unit == Unit::duration) {
     name = time_unit(rest);

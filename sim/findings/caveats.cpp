@@ -89,8 +89,8 @@ Sentences fault_assumptions(const Summary& run, const std::string& label, bool f
   const auto fault = std::ranges::find(run.faults, label, &summary::Fault::label);
   if (fault == run.faults.end()) return "";
   const auto balances_target = [&](const Service& service) {
-    return std::ranges::count(service.figures, "servers_lost") > 0 &&
-           std::ranges::count(service.upstream, fault->first_target()) > 0;
+    return std::ranges::contains(service.figures, "servers_lost") &&
+           std::ranges::contains(service.upstream, fault->first_target());
   };
   if (!failed && fault->kind == "deploy" && std::ranges::any_of(run.services, balances_target))
     return "This assumes that the balancer learns at once of a draining node; a real one can take "

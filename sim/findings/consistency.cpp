@@ -365,7 +365,7 @@ std::optional<Finding> finding_of_consistency(const Summary& run, const Episodes
   // Under a fault, the stale reads are those of the fault's episode, and not the usual ones.
   const Episodes in_phase = run.episodes_in(phase.name);
   const auto rank = [&](const Episode* each) {
-    if (std::ranges::count(in_phase, each) == 0) return 0;
+    if (!std::ranges::contains(in_phase, each)) return 0;
     return phase.name != "all" && !each->trigger.kind.empty() ? 2 : 1;
   };
   const Episode* best = nullptr;

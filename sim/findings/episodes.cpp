@@ -73,7 +73,7 @@ class EpisodeWording {
     // That a service is out while it fails over, or while it is the fault's target, goes unsaid.
     const bool is_known = (symptom_.outage > 0 && delay.at_target && !trigger_.kind.empty()) ||
                           trigger_.first_target().starts_with(delay.of + "/") ||
-                          std::ranges::count(events_, delay.of, &Event::service) > 0;
+                          std::ranges::contains(events_, delay.of, &Event::service);
     // Nodes that are only slow are not out, so the wait for them is worth telling.
     const bool awaits_slow_nodes = kind == DelayKind::coordination && events_.empty() &&
                                    (trigger_.kind == "link" || trigger_.kind == "slow");

@@ -34,7 +34,7 @@ std::string pool_clause(const Summary& run, const Effect& effect) {
 bool has_fault_behind(const Summary& run, const Service& service) {
   return std::ranges::any_of(run.faults, [&](const summary::Fault& each) {
     return !wording::is_change(each.kind) &&
-           std::ranges::count(service.upstream, each.first_owner()) > 0;
+           std::ranges::contains(service.upstream, each.first_owner());
   });
 }
 
@@ -51,7 +51,7 @@ std::string clause_of(const Summary& run, const Effect& effect, const Names& ask
     return clause;
   }
   const bool has_event =
-      std::ranges::count(run.diagnosis.events, effect.service, &summary::Event::service) > 0;
+      std::ranges::contains(run.diagnosis.events, effect.service, &summary::Event::service);
   const bool was_idle = !effect.answers_faults || (has_fault_behind(run, service) && !has_event);
   return cell.value == 0 && (is_own || (is_asked && was_idle)) ? effect.otherwise : "";
 }
@@ -91,7 +91,7 @@ std::string kept_leaders(const Summary& run) {
 bool is_told(const std::string& clause, const Findings& findings) {
   // A clause may have been given a capital letter.
   return !clause.empty() && std::ranges::any_of(findings, [&](const Finding& each) {
-    return !each.is_detail && each.text().find(clause.substr(1)) != std::string::npos;
+    return !each.is_detail && each.text().contains(clause.substr(1));
   });
 }
 

@@ -25,7 +25,7 @@ class LoadTable {
  public:
   explicit LoadTable(const Summary& run) : run_(run) {
     for (const Limit& each : resources_) {
-      if (!is_service(each) || std::ranges::count(nouns_, each.noun) > 0) continue;
+      if (!is_service(each) || std::ranges::contains(nouns_, each.noun)) continue;
       nouns_.push_back(each.noun);
     }
     for (const BuiltinMetric& metric : metrics_) table_.columns.push_back(metric.heading);
@@ -99,7 +99,7 @@ class LoadTable {
       // An application waits for its pool before it calls, so that time is in its own row.
       if (each.resource == "connection_pool" || each.to.empty()) continue;
       const bool waited_for = each.waiting >= 0.1 || (episode_ != nullptr && each.is_same(limit_));
-      if (waited_for && std::ranges::count(places, each.noun) == 0) places.push_back(each.noun);
+      if (waited_for && !std::ranges::contains(places, each.noun)) places.push_back(each.noun);
     }
     Row row{places.empty() ? "network, clients"
                            : fmt::format("{}, network", fmt::join(places, ", "))};
@@ -125,7 +125,7 @@ class LoadTable {
     std::vector<std::string> others;
     for (const Limit& each : resources_) {
       const bool on_its_hosts =
-          each.resource == limit_.resource && std::ranges::count(each.shared_with, limit_.of) > 0;
+          each.resource == limit_.resource && std::ranges::contains(each.shared_with, limit_.of);
       if (each.saturated && !each.is_same(limit_) && !on_its_hosts)
         others.push_back(limit_text(each));
     }

@@ -267,7 +267,7 @@ std::optional<Finding> finding_of_losses(const Summary& run) {
   NoLostWrites none{run.trials};
   // Siblings are no protection against that.
   const bool has_crash = std::ranges::any_of(run.faults, [](const summary::Fault& each) {
-    return each.kind.find("crash") != std::string::npos || each.kind == "region_outage";
+    return each.kind.contains("crash") || each.kind == "region_outage";
   });
   for (const Service& each : run.services) {
     if (each.stranded_writes > 0) return finding(StrandedWrites{each.name, each.stranded_writes});

@@ -198,7 +198,7 @@ class OutcomeTable {
         return {"stalled"};
       if (!(numbers("end_to_end_p99") > slowest.value.value_or(0))) continue;
       slowest = range_cell(numbers("end_to_end_p99"), "duration");
-      if (std::ranges::count(each.understated_percentiles(phase), "end_to_end_p99") > 0)
+      if (std::ranges::contains(each.understated_percentiles(phase), "end_to_end_p99"))
         mark_lower_bound(slowest);
     }
     return slowest;

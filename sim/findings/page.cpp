@@ -122,7 +122,7 @@ std::string settings_text(const std::vector<summary::DifferingSetting>& settings
 bool had_a_failover(const Summary& run) {
   return !run.trials.known() &&
          std::ranges::any_of(run.diagnosis.episodes, [](const Episode& each) {
-           return std::ranges::count(each.reasons, "detection", &summary::Cause::reason) > 0;
+           return std::ranges::contains(each.reasons, "detection", &summary::Cause::reason);
          });
 }
 
@@ -173,7 +173,7 @@ void add_events(Page& page, const ComparedRuns& runs, const Names& names) {
     for (std::size_t place = 0; place < count && page.events.size() < max_events; ++place) {
       const std::string& event = events[i][place];
       const bool is_shared = std::ranges::all_of(
-          events, [&](const Names& own) { return std::ranges::count(own, event) > 0; });
+          events, [&](const Names& own) { return std::ranges::contains(own, event); });
       if (is_shared && i > 0) continue;
       page.events.push_back(runs.size() == 1 ? event
                                              : placed_in(is_shared ? "each run" : names[i], event));
@@ -196,7 +196,7 @@ Names shared_phrases(const std::vector<PageSetup>& setups) {
   Names shared = setups[0].phrases;
   for (const PageSetup& own : setups)
     std::erase_if(shared,
-                  [&](const auto& each) { return std::ranges::count(own.phrases, each) == 0; });
+                  [&](const auto& each) { return !std::ranges::contains(own.phrases, each); });
   return shared;
 }
 
@@ -260,7 +260,7 @@ Page page_of_comparison(const ComparedRuns& runs, std::vector<PageSetup> setups,
   }
   const Names shared = shared_phrases(setups);
   const auto is_shared = [&](const std::string& phrase) {
-    return std::ranges::count(shared, phrase) > 0;
+    return std::ranges::contains(shared, phrase);
   };
   const Comparison answer = compare_runs(runs, setups);
   const Names names = short_names(runs);
@@ -298,8 +298,7 @@ Page page_of_comparison(const ComparedRuns& runs, std::vector<PageSetup> setups,
   constexpr std::size_t three_lines = 280;
   const bool models_differ = std::ranges::any_of(settings, [](const auto& each) {
     return each.setting.ends_with(".model") || each.setting.ends_with(".preset") ||
-           each.setting.ends_with(".target") ||
-           each.setting.find(".endpoints.") != std::string::npos;
+           each.setting.ends_with(".target") || each.setting.contains(".endpoints.");
   });
   const bool has_room = runs.size() == 2 || conditions.empty();
   const bool is_of_products = are_different_products(runs) && runs[0].summary.faults.empty();

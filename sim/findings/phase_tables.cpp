@@ -153,7 +153,7 @@ Cell PhaseGroup::cell(const std::function<Cell(const std::string&)>& cell_in) co
   Cell range = range_cell(all, cells[0].unit);
   if (std::ranges::any_of(cells, &Cell::understated)) mark_understated(range);
   if (std::ranges::any_of(cells, &Cell::is_lower_bound)) mark_lower_bound(range);
-  if (std::ranges::count(cells, Tone::bad, &Cell::tone) > 0) range.tone = Tone::bad;
+  if (std::ranges::contains(cells, Tone::bad, &Cell::tone)) range.tone = Tone::bad;
   return range;
 }
 
@@ -212,7 +212,7 @@ Cell service_cell(const Summary& run, const Service& service, const std::string&
   const std::string unit(style.unit.empty() ? name_of(unit_of_metric(metric)) : style.unit);
   Cell cell = run.trials.known() ? interval_cell(value, unit) : range_cell(value, unit);
   if (value > 0 && style.type == "counter" && style.better == "less") cell.tone = Tone::bad;
-  if (value.known() && std::ranges::count(service.understated_percentiles(phase), metric) > 0)
+  if (value.known() && std::ranges::contains(service.understated_percentiles(phase), metric))
     mark_lower_bound(cell);
   return cell;
 }

@@ -27,7 +27,7 @@ std::pair<std::string, bool> explained(const resilience::ErrorCause& cause) {
   if (!text.empty()) return {text, false};
   if (const auto& event = cause.ended_by) {
     text = event->text + " after " + wording::duration(event->at);
-    const bool is_named = text.find(event->setting) != std::string::npos;
+    const bool is_named = text.contains(event->setting);
     return {is_named ? text : text + " (" + event->setting + ")", false};
   }
   const Delay delay = cause.delay.value_or(Delay());

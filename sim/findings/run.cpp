@@ -67,7 +67,7 @@ class RunFindings {
       add(finding_of_latency(run_));
     add_remarks();
     // That a store lost nothing is no comfort beside what a monitor found.
-    if (std::ranges::count(findings_of_monitors(run_), Tone::bad, &Finding::tone) == 0)
+    if (!std::ranges::contains(findings_of_monitors(run_), Tone::bad, &Finding::tone))
       add(finding_of_losses(run_), !run_.faults.empty() && !(run_.loses_nodes() && hits_a_store()));
     // How a system usually behaves is the answer only if nothing disturbed it.
     const bool is_disturbed = !episodes_told_.empty() || !run_.faults.empty();
@@ -129,7 +129,7 @@ class RunFindings {
       // A harm has told what blocked that service.
       const auto has_told = [&](const RunHarm& harm) {
         return harm.episode != nullptr && !harm.is_trifle &&
-               std::ranges::count(harm.episode->reasons, each.of, &summary::Cause::service) > 0;
+               std::ranges::contains(harm.episode->reasons, each.of, &summary::Cause::service);
       };
       if (each.tone == Tone::bad) add(each, std::ranges::any_of(harms_, has_told));
     }
@@ -220,7 +220,7 @@ class RunFindings {
   /// Unless an earlier one has said the same: its limit, or all of it for another workload.
   void add_episode(const Episode& episode) {
     constexpr std::size_t max_episodes = 3;
-    if (episodes_told_.size() >= max_episodes || std::ranges::count(episodes_told_, &episode) > 0)
+    if (episodes_told_.size() >= max_episodes || std::ranges::contains(episodes_told_, &episode))
       return;
     const Episodes before = episodes_told_;
     episodes_told_.push_back(&episode);

@@ -155,7 +155,7 @@ Findings monitored(const Summary& run, bool caveats, const std::string& metric =
       if (place >= service.findings.size()) continue;
       ++left;
       const summary::MonitorFinding& own = service.findings[place];
-      if (own.caveat == caveats && (metric.empty() || std::ranges::count(own.quotes, metric) > 0))
+      if (own.caveat == caveats && (metric.empty() || std::ranges::contains(own.quotes, metric)))
         found.push_back(monitored(run, service, own));
     }
   }

@@ -101,7 +101,7 @@ struct CrossShard {
 Measured of_routers(const Summary& run, const std::string& store, const char* metric) {
   for (const Service& each : run.services) {
     const Measured count = each.all().numbers(metric);
-    if (count > 0 && (each.name == store || std::ranges::count(each.upstream, store) > 0))
+    if (count > 0 && (each.name == store || std::ranges::contains(each.upstream, store)))
       return count;
   }
   return {};

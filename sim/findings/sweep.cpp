@@ -156,7 +156,7 @@ Findings findings_of_sweep(const std::vector<Candidate>& points, const Names& co
 std::string ranking_text() {
   Names kinds;
   for (const summary::HarmKind& each : summary::harm_kinds()) {
-    if (std::ranges::count(kinds, each.kind) == 0) kinds.push_back(each.kind);
+    if (!std::ranges::contains(kinds, each.kind)) kinds.push_back(each.kind);
   }
   return fmt::format(
       "Points are ranked over the whole run by expectations met, then by {}, in that order. Small "

@@ -35,7 +35,7 @@ Names distinguishing_words(const Names& chains) {
   for (Names own : words) {
     std::erase_if(own, [&](const std::string& word) {
       return std::ranges::all_of(
-          words, [&](const Names& other) { return std::ranges::count(other, word) > 0; });
+          words, [&](const Names& other) { return std::ranges::contains(other, word); });
     });
     const std::string& whole = chains[names.size()];
     if (own.empty()) own = {whole.size() > max_name_length ? "baseline" : whole};

@@ -71,13 +71,13 @@ std::string when_text(const Summary& run, const std::string& phase) {
   const bool is_during = !found->faults.empty();
   Names names;
   for (summary::Fault each : run.faults) {
-    const bool is_meant = is_during ? std::ranges::count(found->faults, each.label) > 0
+    const bool is_meant = is_during ? std::ranges::contains(found->faults, each.label)
                                     : std::abs(each.to.value_or(each.from) - found->from) < 0.01;
     each.fault = each.label;
     const std::string name = wording::is_change(each.kind)
                                  ? fmt::format("the {} at {}", each.kind, instant_text(each.from))
                                  : fault_text(each);
-    if (is_meant && std::ranges::count(names, name) == 0) names.push_back(name);
+    if (is_meant && !std::ranges::contains(names, name)) names.push_back(name);
   }
   if (names.empty()) return fmt::format(" in the phase \"{}\"", phase);
   return (is_during ? " during " : " after ") + wording::listed(names);

@@ -19,7 +19,7 @@ bool applies(const Injection& injection, EndpointId from, const Request& request
 /// Whether a node of the same service has passed the request on, and has applied `injection`.
 bool was_applied(const Injection* injection, EndpointId from, Context& context) {
   return std::ranges::binary_search(context.nodes(), from) &&
-         std::ranges::count(context.endpoint().world().endpoint(from).injections(), injection) > 0;
+         std::ranges::contains(context.endpoint().world().endpoint(from).injections(), injection);
 }
 
 }  // namespace

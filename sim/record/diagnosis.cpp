@@ -12,7 +12,7 @@ Guesses Guesses::among(const Names& pointers) const {
   for (const std::string& pointer : pointers) {
     for (const Guess& each : open) {
       if (each.pointer == pointer &&
-          std::ranges::count(found.open, each.pointer, &Guess::pointer) == 0)
+          !std::ranges::contains(found.open, each.pointer, &Guess::pointer))
         found.open.push_back(each);
     }
   }
@@ -21,8 +21,7 @@ Guesses Guesses::among(const Names& pointers) const {
 
 Names Guesses::with_load(Names pointers) const {
   for (const Guess& each : open) {
-    if (each.pointer.starts_with("/workloads/") &&
-        each.pointer.find("/arrivals/") != std::string::npos)
+    if (each.pointer.starts_with("/workloads/") && each.pointer.contains("/arrivals/"))
       pointers.push_back(each.pointer);
   }
   return pointers;
@@ -31,7 +30,7 @@ Names Guesses::with_load(Names pointers) const {
 Guesses Guesses::other_limits(const Names& pointers) const {
   Guesses found = *this;
   std::erase_if(found.open, [&](const Guess& each) {
-    return !each.utilisation.known() || std::ranges::count(pointers, each.pointer) > 0;
+    return !each.utilisation.known() || std::ranges::contains(pointers, each.pointer);
   });
   cold_sort(found.open, std::greater{}, &Guess::utilisation);
   found.open.resize(std::min<std::size_t>(found.open.size(), 2));

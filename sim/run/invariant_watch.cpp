@@ -10,7 +10,7 @@
 namespace faultline {
 
 void InvariantWatch::attach(const Run& run, Listener listener) {
-  if (std::ranges::count(run.scenario().expectations, check_name, &Expectation::check) == 0) return;
+  if (!std::ranges::contains(run.scenario().expectations, check_name, &Expectation::check)) return;
   World& world = run.services().front()->world();
   auto& watch = world.shared_state<InvariantWatch>(check_name);
   watch.world_ = &world;

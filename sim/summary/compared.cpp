@@ -76,7 +76,7 @@ void add_typed(const std::string& name, const std::vector<TypedSettings>& typed,
     values.push_back(own == side.end() ? "-" : own->value);
     if (own != side.end()) paths.insert(paths.end(), own->sets.begin(), own->sets.end());
   }
-  const bool all_typed = std::ranges::count(values, "-") == 0;
+  const bool all_typed = !std::ranges::contains(values, "-");
   if (std::ranges::equal(values, Names(values.size(), values[0]))) return;
   std::optional<DifferingSetting> row;
   for (DifferingSetting& each : all) {
@@ -184,7 +184,7 @@ std::vector<DifferingSetting> shown_settings(const std::vector<Json>& scenarios,
   std::vector<DifferingSetting> shown;
   for (const TypedSettings& side : typed) {
     for (const TypedSetting& each : side) {
-      if (std::ranges::count(shown, each.name, &DifferingSetting::name) == 0)
+      if (!std::ranges::contains(shown, each.name, &DifferingSetting::name))
         add_typed(each.name, typed, all, shown);
     }
   }

@@ -90,7 +90,7 @@ void complete_service(Service& service, const Summary& run, const Json& result) 
     for (std::size_t at = 0; (at = finding.text.find('{', at)) != std::string::npos;) {
       ++at;
       const std::string name = finding.text.substr(at, finding.text.find('}', at) - at);
-      if (std::ranges::count(service.figures, name) > 0) finding.quotes.push_back(name);
+      if (std::ranges::contains(service.figures, name)) finding.quotes.push_back(name);
     }
   }
   if (!service.preset) recover_legacy_fields(service);
@@ -153,8 +153,8 @@ void add_extent(Episode& episode, const Workload& workload) {
   const Names& places = symptom.sides.empty() ? symptom.regions : symptom.sides;
   for (const OutageGroup& each : workload.outages) {
     const std::string& place = symptom.sides.empty() ? each.region : each.side;
-    if (!places.empty() && !place.empty() && std::ranges::count(places, place) == 0 &&
-        (each.kind.empty() || std::ranges::count(symptom.kinds, each.kind) > 0) &&
+    if (!places.empty() && !place.empty() && !std::ranges::contains(places, place) &&
+        (each.kind.empty() || std::ranges::contains(symptom.kinds, each.kind)) &&
         each.longest_from < episode.to && each.longest_from + each.longest > episode.from)
       episode.outage_elsewhere = std::fmax(episode.outage_elsewhere, each.longest);
   }

@@ -231,7 +231,7 @@ class HarmList {
       for (const std::string& metric : each.quotes) {
         if (service.metrics[metric].type != "counter" || !(service.all().numbers(metric) > 0))
           continue;
-        const bool is_loss = std::ranges::count(losses, metric) > 0;
+        const bool is_loss = std::ranges::contains(losses, metric);
         add(is_loss ? HarmClass::loss : HarmClass::wrong_answers, {service.name, metric},
             {service.name, "monitor",
              metric == "lost_records" ? service.record_loss_risk : each.causes(metric)});
@@ -270,7 +270,7 @@ class HarmList {
 
   /// Stale reads already tell of the check that they violate.
   void add_violation() {
-    if (std::ranges::count(all_, "stale_fraction", &Harm::harm) > 0) return;
+    if (std::ranges::contains(all_, "stale_fraction", &Harm::harm)) return;
     // What a level allows has a count of its own, or is in the verdict.
     const Check* const promised = run_.isolation_check(run_.isolation("promises"));
     if (promised != nullptr && !promised->violated() &&

@@ -201,7 +201,7 @@ std::string Service::filled_in(const MonitorFinding& finding, const ServicePhase
   std::string text = finding.text;
   for (const std::string& metric : finding.quotes) {
     const std::string placeholder = "{" + metric + "}";
-    const bool understated = std::ranges::count(understated_percentiles("all"), metric) > 0;
+    const bool understated = std::ranges::contains(understated_percentiles("all"), metric);
     const std::string value = (understated ? "at least " : "") +
                               wording::quantity(phase.numbers(metric), metrics[metric].unit);
     for (std::size_t at = 0; (at = text.find(placeholder, at)) != std::string::npos;)
@@ -278,7 +278,7 @@ bool Summary::loses_nodes() const {
 const Fault* Summary::site_loss() const {
   for (const Fault& each : faults) {
     const std::string target = each.first_target();
-    const bool is_place = !each.hosts.empty() && std::ranges::count(each.hosts, target) == 0 &&
+    const bool is_place = !each.hosts.empty() && !std::ranges::contains(each.hosts, target) &&
                           !services.contains(each.first_owner());
     if (each.kind == "region_outage" || (each.kind == "crash" && is_place)) return &each;
   }

@@ -28,8 +28,7 @@ std::string_view first_value(std::span<const Attribute> attributes, Names keys) 
 }
 
 bool mentions(std::string_view text, Names parts) {
-  return std::ranges::any_of(
-      parts, [&](std::string_view part) { return text.find(part) != std::string_view::npos; });
+  return std::ranges::any_of(parts, [&](std::string_view part) { return text.contains(part); });
 }
 
 std::uint32_t fingerprint(std::string_view text) {
@@ -99,7 +98,7 @@ std::string_view tracestate_value(std::string_view state, std::string_view key) 
 }
 
 bool names_probe(const std::string& endpoint) {
-  if (endpoint.find('{') != std::string::npos) return false;
+  if (endpoint.contains('{')) return false;
   const std::string name = in_lower_case(endpoint);
   const std::string path = name.substr(std::min(name.find('/'), name.size()));
   const std::string last = name.substr(name.rfind('/') + 1);

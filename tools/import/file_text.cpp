@@ -163,7 +163,7 @@ std::string overlay_text(const std::string& existing, const Json& answers,
   std::string text;
   for (std::string line; std::getline(lines, line);) {
     const std::string_view content = trimmed(line);
-    if (content.starts_with("// \"/") && line.find(question_mark) != std::string::npos) continue;
+    if (content.starts_with("// \"/") && line.contains(question_mark)) continue;
     if (content.starts_with('{') && !open.empty()) {
       const std::string rest(trimmed(content.substr(1)));
       text +=

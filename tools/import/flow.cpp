@@ -150,7 +150,7 @@ class FlowWriter {
     while (!columns.empty()) {
       Column blocks;
       for (const Member& member : members) blocks.push_back(columns.front()[member.position]);
-      if (std::ranges::count(blocks, nullptr) > 0) {
+      if (std::ranges::contains(blocks, nullptr)) {
         calls.push_back(choice(columns, members));
       } else {
         calls.push_back(loop(blocks, members));

@@ -26,7 +26,7 @@ std::string loose_name(std::string_view name) {
 }
 
 bool has_loosely(const std::vector<std::string>& names, const std::string& name) {
-  return std::ranges::count(names, loose_name(name), loose_name) > 0;
+  return std::ranges::contains(names, loose_name(name), loose_name);
 }
 
 std::string without_digits(std::string text) {
@@ -62,7 +62,7 @@ Workloads serving(Workloads candidates, const std::string& name, bool is_declare
   prefer(stable, [](auto* each) { return !each->hosts.empty(); });
   const std::vector<std::string>& hosts = stable.front()->hosts;
   prefer(candidates, [&](auto* each) {
-    return std::ranges::count(stable, each) > 0 ||
+    return std::ranges::contains(stable, each) ||
            std::ranges::find_first_of(hosts, each->hosts) != hosts.end() ||
            (hosts.empty() && each->name.ends_with("-canary"));
   });
@@ -277,7 +277,7 @@ void Identities::join_peers(const std::set<const SpanType*>& calls) {
                       host.name_space));
     }
     for (const DeployedService& each : deployments_.services) {
-      if (std::ranges::count(each.hosts, host.name) > 0 &&
+      if (std::ranges::contains(each.hosts, host.name) &&
           may_be_same(each.name_space, host.name_space)) {
         add(fmt::format("workload {} {} {}", each.name, host.name_space, host.port));
       }

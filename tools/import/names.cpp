@@ -194,12 +194,11 @@ std::string_view rpc_in_path(std::string_view path, bool is_grpc) {
     path.remove_prefix(std::min(path.find('/', scheme + 3), path.size()));
   }
   const std::size_t slash = path.rfind('/');
-  if (slash == 0 || slash == std::string_view::npos || path.find(' ') != std::string_view::npos)
-    return {};
+  if (slash == 0 || slash == std::string_view::npos || path.contains(' ')) return {};
   const std::size_t start = path.rfind('/', slash - 1) + 1;
   const auto service = words_in(path.substr(start, slash - start), ".");
   const auto is_identifier = [](std::string_view word) {
-    return !word.empty() && !is_numeral(word[0]) && word.find('-') == std::string_view::npos &&
+    return !word.empty() && !is_numeral(word[0]) && !word.contains('-') &&
            std::ranges::all_of(word, is_name_character);
   };
   if (service.empty() || !std::ranges::all_of(service, is_identifier) ||
@@ -222,7 +221,7 @@ std::string name_template(std::string_view name, NumberedWords words) {
        words_in(name.substr(0, name.find_first_of("'=")), " \t\r\n")) {
     if (is_one_of(in_lower_case(word), {"from", "where", "into", "values"})) break;  // SQL follows.
     if (!result.empty()) result += ' ';
-    if (word.starts_with('/') || word.find("://") != std::string_view::npos) {
+    if (word.starts_with('/') || word.contains("://")) {
       result += path_template(word, words);
     } else {
       const bool is_kept = words == NumberedWords::kept && is_numbered_term(word);
@@ -234,7 +233,7 @@ std::string name_template(std::string_view name, NumberedWords words) {
 
 std::string topic_template(std::string_view topic) {
   topic.remove_prefix(topic.find_last_of("/:") + 1);  // a URL or an ARN names the account
-  if (topic.find('@') != std::string_view::npos) return "addressed";
+  if (topic.contains('@')) return "addressed";
   std::string result;
   for (const std::string_view word : words_in(topic, ".-")) {
     const bool is_hex =

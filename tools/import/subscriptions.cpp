@@ -42,7 +42,7 @@ void Subscriptions::find_routed_exchanges(const Recording& recording) {
     if (request.origin != TracedRequest::Origin::message) continue;
     const SpanType& source = source_of(request);
     // A consumer that names no routing key may get any.
-    if (source.role != Role::producer && source.full_name.find(':') == std::string::npos) continue;
+    if (source.role != Role::producer && !source.full_name.contains(':')) continue;
     if (source.role != Role::producer) seen[source.name].add(source);
     consumed[{source.name, request.type->service, request.type->group}].add(source);
   }

@@ -246,8 +246,7 @@ Json with_successors(Json value, const std::string& key, const Successors& succe
     const std::string name = found == successors.end() || found->second.empty()
                                  ? text
                                  : found->second + text.substr(found->first.size());
-    return name.find('/') != std::string::npos && successors.contains(name) ? successors.at(name)
-                                                                            : name;
+    return name.contains('/') && successors.contains(name) ? successors.at(name) : name;
   };
   if (value.is_object()) {
     Json object = Json::object();

@@ -23,7 +23,7 @@ bool is_step(const edn::Term& step, std::string_view name) {
 std::map<std::int64_t, std::vector<edn::Term>> rebalanced_keys(std::string_view text) {
   std::map<std::int64_t, std::vector<edn::Term>> keys;
   const EventFormat format = event_format(text);
-  if (format == EventFormat::log || text.find("rebalance-log") == text.npos) return keys;
+  if (format == EventFormat::log || !text.contains("rebalance-log")) return keys;
   edn::Reader reader(text, 1, format == EventFormat::json ? edn::Syntax::json : edn::Syntax::edn);
   reader.enter_sequence();
   for (std::int64_t position = 1; const auto event = reader.next(); ++position) {

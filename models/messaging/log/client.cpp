@@ -55,7 +55,7 @@ Task<> Client::fetch_metadata() {
       if (changed_) changed_();
     }
     const bool leaderless =
-        std::ranges::count(metadata_->partitions, no_broker, &PartitionState::leader) > 0;
+        std::ranges::contains(metadata_->partitions, no_broker, &PartitionState::leader);
     wanted_ |= leaderless;
     co_await Sleep(endpoint_, backoff);
     backoff = leaderless ? std::max(backoff, std::min(2 * backoff, max_backoff))

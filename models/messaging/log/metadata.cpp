@@ -22,7 +22,7 @@ Layout::Layout(const std::vector<messaging::Topic>& topics, const Parameters& pa
     // The followers shift with each round, so that a dead leader's load spreads over all brokers.
     for (std::uint32_t step = partition / brokers_; chosen.size() < factor_; ++step) {
       const BrokerId broker = (chosen.front() + 1 + step % (brokers_ - 1)) % brokers_;
-      if (std::ranges::count(chosen, broker) > 0) continue;
+      if (std::ranges::contains(chosen, broker)) continue;
       if (used.size() == zone_count || used.insert(zones[broker]).second) chosen.push_back(broker);
     }
     replicas_.insert(replicas_.end(), chosen.begin(), chosen.end());

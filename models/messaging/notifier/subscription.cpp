@@ -15,7 +15,7 @@ namespace {
 bool counts_for_subscribers(std::string_view parameter) {
   static constexpr std::array<std::string_view, 5> all{"protocol", "tls", "resumption", "signature",
                                                        "keep_alive"};
-  return std::find(all.begin(), all.end(), parameter) != all.end();
+  return std::ranges::contains(all, parameter);
 }
 
 void check_target(const WorkloadDraft& draft, Settlement& out) {

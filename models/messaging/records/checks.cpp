@@ -11,7 +11,7 @@ namespace faultline::messaging {
 namespace {
 
 bool is_group(const Model& model) {
-  return model.consumes() && std::ranges::count(model.needs(), Broker::interface_name) > 0;
+  return model.consumes() && std::ranges::contains(model.needs(), Broker::interface_name);
 }
 
 bool is_broker_or_group(const Model& model) { return is_broker(model) || is_group(model); }

@@ -52,7 +52,7 @@ void GroupMonitor::connect() {
 }
 
 bool GroupMonitor::wants(const Record& record) const {
-  return std::ranges::find(topics_, record.topic) != topics_.end() &&
+  return std::ranges::contains(topics_, record.topic) &&
          (!settings_.wants || settings_.wants(record));
 }
 

@@ -39,7 +39,7 @@ std::vector<Topic> parse_topics(std::string_view list) {
   std::vector<Topic> topics;
   for (const std::string_view item : split_at(list, ',')) {
     Topic topic = parse_topic(item);
-    if (std::ranges::count(topics, topic.name, &Topic::name) > 0) {
+    if (std::ranges::contains(topics, topic.name, &Topic::name)) {
       throw BadValue(fmt::format(R"(the topic "{}" is listed twice (remove one))", topic.name));
     }
     if (topics.size() == max_topics) {

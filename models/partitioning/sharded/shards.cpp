@@ -15,7 +15,7 @@ Obstacle Shards::lasting_obstacle(std::uint32_t shard, const Inquiry& inquiry) c
   // Models word these kinds in their own ways, under the same names.
   const std::array lasting{obstacles::no_majority.name, obstacles::minority_side.name,
                            obstacles::all_down.name, obstacles::all_cut_off.name};
-  if (!found || std::ranges::count(lasting, found.kind->name) == 0) return {};
+  if (!found || !std::ranges::contains(lasting, found.kind->name)) return {};
   found.behind = node_of(shard);
   return found;
 }

@@ -16,7 +16,7 @@ void Followers::reset(const std::vector<EndpointId>* waited_for) {
     follower.node = peer;
     follower.next = log().last() + 1;
     follower.has_data = group_.member(peer).has_data;
-    follower.waited_for = waited_for != nullptr ? std::ranges::count(*waited_for, peer) > 0
+    follower.waited_for = waited_for != nullptr ? std::ranges::contains(*waited_for, peer)
                                                 : group_.member(peer).acknowledges();
     all_.push_back(follower);
   }

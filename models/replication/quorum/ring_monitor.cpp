@@ -31,7 +31,7 @@ const NodeOrder* RingMonitor::coordinators(HostId client, Key key) {
   std::size_t fallbacks = 0;
   bool has_local_replica = false;
   for (const NodeOrder::Place& place : all.places()) {
-    const bool is_replica = std::ranges::count(entry->first.second, place.node) > 0;
+    const bool is_replica = std::ranges::contains(entry->first.second, place.node);
     const bool is_local = view.regions[place.number] == view.regions[all.places().front().number];
     has_local_replica |= is_replica && is_local;
     if (is_replica) places.push_back({is_local ? Duration{0} : place.distance, place.node});

@@ -88,7 +88,7 @@ class RangeAllocator {
       std::swap(ranges[scatter(++draws_ + (std::uint64_t{first_} << 32U)) % left],
                 ranges[left - 1]);
       const std::uint32_t range = ranges[left - 1];
-      if (std::ranges::count(owners(range), to) == 0 &&
+      if (!std::ranges::contains(owners(range), to) &&
           crowding(range, from, to) <= crowding(range, from, from)) {
         transfer(range, from, to);
         return true;

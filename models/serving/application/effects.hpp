@@ -88,7 +88,7 @@ class EffectMonitor final : public Monitor {
  public:
   EffectMonitor(const Service& service, std::vector<std::string> effects, std::string sales_caveat);
   MonitorReport finish() override;
-  bool has(std::string_view effect) const { return std::ranges::count(effects_, effect) > 0; }
+  bool has(std::string_view effect) const { return std::ranges::contains(effects_, effect); }
 
  private:
   std::vector<std::string> effects_;

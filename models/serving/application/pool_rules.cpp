@@ -34,7 +34,7 @@ std::vector<NamedPool> named_pools(std::string_view list) {
 /// `names` are those of the routes. Throws BadValue.
 void check_named_pools(std::string_view list, const std::vector<std::string>& names) {
   for (const auto& [name, size] : named_pools(list)) {
-    if (std::ranges::find(names, name) == names.end()) {
+    if (!std::ranges::contains(names, name)) {
       throw BadValue(fmt::format(R"(no step names "{}" ({}))", name,
                                  names.empty() ? "remove it" : suggestion(name, names)));
     }

@@ -47,7 +47,7 @@ std::vector<Key> Application::rows_of(const Step& step, const Flow& flow, const 
   const Key rows = std::max(step.keys.value_or(flow.origin.keys), wanted);
   while (keys.size() < wanted) {
     const Key key = Scope{flow.origin.row_for(step, random().below(rows)), scope.table}.key();
-    if (std::ranges::count(keys, key) == 0) keys.push_back(key);
+    if (!std::ranges::contains(keys, key)) keys.push_back(key);
   }
   return keys;
 }

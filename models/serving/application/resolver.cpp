@@ -130,7 +130,7 @@ class StepResolver {
         service_(service),
         parameters_(*static_cast<Parameters*>(service.parameters.get())) {
     for_all_steps(services_, [&](const Step& step) {
-      if (step.table && std::ranges::count(tables_, *step.table) == 0)
+      if (step.table && !std::ranges::contains(tables_, *step.table))
         tables_.push_back(*step.table);
       if (step.get && fills_on_miss(step)) caches_.insert(*step.get);
     });
@@ -406,8 +406,8 @@ class StepResolver {
     const auto part = given.part();
     const bool is_known =
         part && std::ranges::any_of(services_, [&](const ServiceSettings& each) {
-          return is_application(each) && std::ranges::count(parameters_of(each).endpoints, *part,
-                                                            &NamedList<Step>::name) > 0;
+          return is_application(each) && std::ranges::contains(parameters_of(each).endpoints, *part,
+                                                               &NamedList<Step>::name);
         });
     const ServiceSettings& answering =
         who_answers(services_, target, is_known ? custom_kind(*part) : OperationKind::get);

@@ -35,7 +35,7 @@ class RowVersions {
  public:
   void set(Value value, const RowVersion& version) { versions_[value] = version; }
   std::uint64_t next_token() { return ++tokens_; }
-  bool contains(Value value) const { return versions_.find(value) != versions_.end(); }
+  bool contains(Value value) const { return versions_.contains(value); }
 
   /// A version that was never described has a full stock, and never expires.
   RowVersion at(Value value) const {

@@ -30,7 +30,7 @@ double records_back_to(const ServiceSettings& worker, const ServiceSettings& bro
   for (const Step& step : steps) {
     const GivenAction publish{Action::publish, "publish", step.publish ? &*step.publish : nullptr};
     if (publish.target == nullptr || publish.service() != broker.name) continue;
-    if (std::ranges::count(consumed, messaging::find_topic(topics, publish.part())) > 0) {
+    if (std::ranges::contains(consumed, messaging::find_topic(topics, publish.part()))) {
       records += step.min_runs;
     }
   }

@@ -167,7 +167,7 @@ Task<bool> ObjectStore::write_pieces(std::size_t group, Bytes size, std::size_t&
       const Endpoint& peer = context_.endpoint().world().endpoint(node);  // as its connection shows
       return peer.up() && !peer.paused() &&
              metadata_.alive(context_.number_of(node), context_.elapsed()) &&
-             std::ranges::count(replies, node, &Answer<PieceWritten>::from) == 0;
+             !std::ranges::contains(replies, node, &Answer<PieceWritten>::from);
     };
     const bool waits =
         context_.elapsed() - asked <= piece_timeout && std::ranges::any_of(receivers, is_receiving);

@@ -82,7 +82,7 @@ std::size_t Placement::emptiest_zone(const Holders& holders) const {
 }
 
 bool Placement::fits(const Holders& holders, NodeNumber node, std::size_t max_in_zone) const {
-  return std::ranges::count(holders, node) == 0 &&
+  return !std::ranges::contains(holders, node) &&
          pieces_in_zone(holders, zones_[node]) <= max_in_zone;
 }
 

@@ -37,7 +37,7 @@ void SearchIndex::start() {
   state.has_started[number] = true;
   const std::size_t shards = state.shards.size();
   for (std::uint32_t shard = 0; shard < shards; ++shard) {
-    if (std::ranges::count(state.shards[shard].nodes, number) == 0) continue;
+    if (!std::ranges::contains(state.shards[shard].nodes, number)) continue;
     ShardCopy& copy = durable_.copies[shard];
     if (!restarts) {
       const std::uint64_t documents = (parameters_.documents + shard) / shards;

@@ -94,7 +94,7 @@ class SearchIndex final : public ModelNode<SearchIndex> {
     return membership_.state().shards[shard].in_sync;
   }
   bool is_in_sync(std::uint32_t shard, std::uint32_t node) const {
-    return std::ranges::count(in_sync(shard), node) > 0;
+    return std::ranges::contains(in_sync(shard), node);
   }
   void broadcast(const Heartbeat& heartbeat);
   Task<> keep_heartbeating();

@@ -155,7 +155,7 @@ Task<Response> TimeSeries::read(Request request) {
 /// Reads its own shard itself if it can. Otherwise it asks all replicas, and takes the first
 /// answer.
 Task<RangeResult> TimeSeries::read_shard(std::uint32_t shard, RangeQuery query) {
-  const bool is_local = std::ranges::count(shards_[shard], self()) > 0;
+  const bool is_local = std::ranges::contains(shards_[shard], self());
   if (is_local && admits()) co_return co_await on(self(), query);
   auto results = ask(shards_[shard], query);
   co_await results.until(1, std::max(query.deadline - context_.elapsed(), Duration::zero()));

@@ -15,7 +15,7 @@ constexpr std::string_view last_stage = "process";
 Stage parse_stage(std::string_view item) {
   const std::size_t colon = item.find(':');
   const std::string_view name = trimmed(item.substr(0, colon));
-  if (colon == std::string_view::npos || name.empty() || name.find('(') != std::string_view::npos) {
+  if (colon == std::string_view::npos || name.empty() || name.contains('(')) {
     throw BadValue(
         fmt::format(R"("{}" is no stage (write a name and its CPU time, as in "parse: 0.1ms"))",
                     trimmed(item)));
@@ -38,7 +38,7 @@ std::vector<Stage> parse_stages(std::string_view list) {
     if (i < list.size() && list[i] == ')') --depth;
     if (i < list.size() && (list[i] != ',' || depth > 0)) continue;
     Stage stage = parse_stage(list.substr(begin, i - begin));
-    if (std::ranges::count(stages, stage.name, &Stage::name) > 0 || stage.name == last_stage ||
+    if (std::ranges::contains(stages, stage.name, &Stage::name) || stage.name == last_stage ||
         stage.name == "source" || stage.name == "sink") {
       throw BadValue(fmt::format(R"(the pipeline has a stage "{}" already (choose another name))",
                                  stage.name));

@@ -273,7 +273,7 @@ void Pipeline::finish_snapshot() {
 
 void Pipeline::commit() {
   for (const auto& transaction : snapshot_.transactions) {
-    if (transaction->done() || std::ranges::count(to_commit_, transaction) > 0) continue;
+    if (transaction->done() || std::ranges::contains(to_commit_, transaction)) continue;
     to_commit_.push_back(transaction);
     channels_.back().filled.notify();
   }

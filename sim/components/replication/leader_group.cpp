@@ -81,8 +81,8 @@ class GroupInquiry {
 
   /// Whether it is a second leader that can answer the request (split brain).
   bool serves_too(EndpointId node) const {
-    return std::ranges::count(group_.nodes, node) > 0 && is_usable(node) &&
-           member(node).leading() && !member(node).as_leader(inquiry_);
+    return std::ranges::contains(group_.nodes, node) && is_usable(node) && member(node).leading() &&
+           !member(node).as_leader(inquiry_);
   }
 
   Obstacle on_the_way_to(EndpointId leader) const {

@@ -41,9 +41,7 @@ class NodeHealth final : public Reachability, public std::enable_shared_from_thi
   /// Whether there is no node to avoid.
   bool all_healthy() const { return down_.empty() && failing_ == 0 && last_resorts_ == 0; }
   const std::vector<EndpointId>& down() const { return down_; }
-  bool is_down(EndpointId node) const override {
-    return std::find(down_.begin(), down_.end(), node) != down_.end();
-  }
+  bool is_down(EndpointId node) const override { return std::ranges::contains(down_, node); }
   /// A failing node counts as healthy while its trial request is due.
   Status status(EndpointId node, bool reads) const;
   bool is_last_resort(EndpointId node) const {

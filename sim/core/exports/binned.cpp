@@ -134,7 +134,7 @@ std::optional<double> percentile_named(std::string_view name) {
   std::string digits = word.substr(0, end);
   if (word.starts_with('p') && suffix.empty()) {
     digits.erase(0, 1);
-    const bool without_point = digits.find('.') == std::string::npos;
+    const bool without_point = !digits.contains('.');
     if (digits.size() > 2 && digits.starts_with("99") && without_point) digits.insert(2, ".");
   } else if (suffix != "%" && suffix != "th" && suffix != "thpercentile" && suffix != "%ile") {
     return std::nullopt;

@@ -200,7 +200,7 @@ void refuse_broken_document(std::string_view text) {
 bool begins_like_json(std::string_view text) {
   std::string first;
   for (std::size_t i = 0; i < text.size() && first.size() < 2; ++i) {
-    if (std::string_view(" \t\r\n").find(text[i]) == std::string_view::npos) first += text[i];
+    if (!std::string_view(" \t\r\n").contains(text[i])) first += text[i];
   }
   return first == "{\"" || first == "[{";
 }

@@ -48,7 +48,7 @@ std::optional<Transcript> transcribe_prometheus_text(std::string_view text) {
     if (line.starts_with('#')) {
       recognised = recognised || line.starts_with("# TYPE ");
     } else if (write_prometheus_sample(writer, line)) {
-      recognised = recognised || line.find('{') != std::string_view::npos;
+      recognised = recognised || line.contains('{');
       writer.end_row(number);
     } else {
       malformed = number;

@@ -49,7 +49,7 @@ std::optional<std::string> bound_in_heading(std::string_view heading) {
 /// "p99", "99%", "p99_ms", "p99 (ms)", "latency_p99", "Min Response Time".
 std::optional<double> percentile_in_heading(std::string_view heading) {
   if (const auto whole = percentile_named(heading)) return whole;
-  if (in_lower_case(heading).find("size") != std::string::npos) return std::nullopt;
+  if (in_lower_case(heading).contains("size")) return std::nullopt;
   for (std::size_t from = 0; from < heading.size();) {
     const std::size_t end = std::min(heading.find_first_of("_ ", from), heading.size());
     if (const auto fraction = percentile_named(heading.substr(from, end - from))) return fraction;

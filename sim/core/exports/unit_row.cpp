@@ -47,7 +47,7 @@ bool names_any_unit(const std::string& bare) {
        {Unit::duration, Unit::rate, Unit::size, Unit::bandwidth, Unit::fraction}) {
     if (!unit_in_standard_form(bare, unit).empty()) return true;
   }
-  const bool date_format = in_lower_case(bare).find("yy") != std::string::npos;
+  const bool date_format = in_lower_case(bare).contains("yy");
   return date_format || (names_no_scale(bare) && !is_missing_value(bare) && bare != "#");
 }
 

@@ -46,7 +46,7 @@ HarmReading HarmProbe::read(const Run& run, double until) const {
     }
   } else if (kind != SymptomKind::staleness) {
     const auto includes = [](const auto& list, auto member) {
-      return list.empty() || std::ranges::count(list, member) > 0;
+      return list.empty() || std::ranges::contains(list, member);
     };
     for (const Operation& each : history.operations) {
       if (each.workload != workload || each.part) continue;

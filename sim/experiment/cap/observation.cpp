@@ -110,7 +110,7 @@ class StoreObservation {
 
   bool is_on(const ClientSide& side, const Operation& each) const {
     const auto origin = run_.history().origin_of(each.workload);
-    return origin && std::ranges::count(side.sites, store_.site_of_workload[*origin]) > 0;
+    return origin && std::ranges::contains(side.sites, store_.site_of_workload[*origin]);
   }
 
   /// The requests that use the store: all of them, or the reads or the writes, or those of a side.
@@ -181,7 +181,7 @@ class StoreObservation {
     Side side;
     side.name = clients.name;
     for (std::size_t i = 0; i < store_.site_of_workload.size(); ++i) {
-      if (std::ranges::count(clients.sites, store_.site_of_workload[i]) > 0)
+      if (std::ranges::contains(clients.sites, store_.site_of_workload[i]))
         side.workloads.push_back(run_.scenario().workloads[i].name);
     }
     const auto is_stored = [&](const Operation& each) {
@@ -202,7 +202,7 @@ class StoreObservation {
       }
     }
     for (const summary::Episode& each : summary_.diagnosis.episodes) {
-      if (std::ranges::count(side.workloads, each.of) > 0 && !each.reasons.empty())
+      if (std::ranges::contains(side.workloads, each.of) && !each.reasons.empty())
         side.cause.push_back({each.reasons, each.filled});
     }
     return side;

@@ -22,7 +22,7 @@ class PartitionPlan {
         order_(store.sites.size()) {
     std::iota(order_.begin(), order_.end(), 0);
     std::ranges::stable_partition(order_, [&](std::size_t site) {
-      return std::ranges::count(store.sites[site].nodes, leader) > 0;
+      return std::ranges::contains(store.sites[site].nodes, leader);
     });
   }
 
@@ -84,7 +84,7 @@ class PartitionPlan {
 
   void add(NetworkPartition partition) {
     if (!store_.clients_at_sites) partition.sides = {{all_clients, {0}}};
-    if (std::ranges::count(partitions_, partition.name, &NetworkPartition::name) == 0)
+    if (!std::ranges::contains(partitions_, partition.name, &NetworkPartition::name))
       partitions_.push_back(std::move(partition));
   }
 
@@ -139,7 +139,7 @@ class PartitionPlan {
       const bool is_there =
           !store_.clients_at_sites ||
           (store_.spans_regions ? host.region == there.region : host.zone == there.zone);
-      if (!is_there || std::ranges::count(service_.hosts, id) > 0) continue;
+      if (!is_there || std::ranges::contains(service_.hosts, id)) continue;
       // The name of a region's clients covers those of all its zones.
       const auto covers = [&](const std::string& name) {
         return name == host.name ||

@@ -22,7 +22,7 @@ namespace {
 /// A lock store or a shard map serves no clients.
 bool serves_clients(const Scenario& scenario, std::uint32_t position) {
   const auto is_internal_to = [&](const ServiceSettings& other) {
-    return std::ranges::count(other.upstreams, position) > 0 &&
+    return std::ranges::contains(other.upstreams, position) &&
            (other.model->keeps_data() ||
             (other.model->finds_copies() && other.upstreams.front() != position));
   };
@@ -163,7 +163,7 @@ TestedStore place_clients(const Scenario& scenario, std::uint32_t position, Test
   const ServiceSettings& service = scenario.services[position];
   std::string entry = service.name;
   for (const ServiceSettings& router : scenario.services) {
-    if (router.model->finds_copies() && std::ranges::count(router.upstreams, position) > 0)
+    if (router.model->finds_copies() && std::ranges::contains(router.upstreams, position))
       entry = router.written_name();
   }
   const Json written = std::exchange(store.base["workloads"], Json::object());
@@ -278,9 +278,9 @@ std::vector<TestedStore> reconfigured(const TestedStore& store, const Registry& 
 bool is_derived(const std::string& pointer) {
   const auto steps = steps_of(pointer).value_or(std::vector<std::string>());
   if (steps.size() > 2 && steps[0] == "workloads")
-    return steps[2] == "from" || std::ranges::count(dropped_load_keys, steps[2]) > 0;
+    return steps[2] == "from" || std::ranges::contains(dropped_load_keys, steps[2]);
   return !steps.empty() &&
-         (steps[0] == "duration" || std::ranges::count(dropped_keys, steps[0]) > 0);
+         (steps[0] == "duration" || std::ranges::contains(dropped_keys, steps[0]));
 }
 
 Scenario read_derived(const Json& scenario, const std::string& name, const Registry& registry) {

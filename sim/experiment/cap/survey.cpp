@@ -48,7 +48,7 @@ std::string strongest_guarantee(const std::vector<Observed>& runs) {
       if (!violated && std::ranges::any_of(runs, &Observed::has_lost)) return "not_durable";
       return violated || each.level != "convergence" ? each.level : "unchecked";
     }
-    violated |= std::ranges::count(runs, std::optional(summary::Verdict::invalid), verdict) > 0;
+    violated |= std::ranges::contains(runs, std::optional(summary::Verdict::invalid), verdict);
   }
   return violated ? "none" : "unchecked";
 }
@@ -158,7 +158,7 @@ Names worse_in(const Survey& before, const Survey& after) {
       // In a partition, latency is that of the side which happens to be served.
       if (kind == "latency" && !is.name.empty()) continue;
       const std::string name = kind == "guarantee" ? "consistency" : harm.name;
-      if (std::ranges::count(names, name) == 0) names.push_back(name);
+      if (!std::ranges::contains(names, name)) names.push_back(name);
     }
   };
   compare(before.calm, after.calm);
@@ -211,7 +211,7 @@ void add_alternatives(StoreAnswer& answer, const TestedStore& store, const Regis
                          worse_in(answer.direct(), other)};
     };
     const auto is_new = [&](const Alternative& other) {
-      return other.has_class() && std::ranges::count(tried, other.cap, &Alternative::cap) == 0;
+      return other.has_class() && !std::ranges::contains(tried, other.cap, &Alternative::cap);
     };
     Alternative other = run(1);  // one seed rules out most of them
     if (is_new(other) && options.trials > 1) other = run(options.trials);

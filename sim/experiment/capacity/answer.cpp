@@ -182,9 +182,9 @@ class Evaluation : public SearchAnswer {
               [&](const Limit& each) { return is_first(each) ? 0 : each.saturates_at.value; });
     for (const Limit& resource : all) {
       const auto same = [&](const Limit& each) {
-        return each.of == resource.of || std::ranges::count(each.shared_with, resource.of) > 0 ||
+        return each.of == resource.of || std::ranges::contains(each.shared_with, resource.of) ||
                (each.resource == resource.resource &&
-                std::ranges::count(resource.shared_with, each.of) > 0);
+                std::ranges::contains(resource.shared_with, each.of));
       };
       if (std::ranges::any_of(bottlenecks, same)) continue;
       bottlenecks.push_back(resource);

@@ -44,7 +44,7 @@ LoadedScenario::LoadedScenario(Document document, Scenario base, const Registry&
   for (std::size_t i = 0; i < base_.workloads.size(); ++i) {
     if (is_passive(base_.workloads[i])) continue;
     senders.push_back(base_.workloads[i].name);
-    if (workloads.empty() || std::ranges::count(workloads, senders.back()) > 0) {
+    if (workloads.empty() || std::ranges::contains(workloads, senders.back())) {
       varied_.push_back(i);
     }
   }
@@ -52,7 +52,7 @@ LoadedScenario::LoadedScenario(Document document, Scenario base, const Registry&
     refuse(document_.name(), "no workload sends requests (add one with \"arrivals\")");
   }
   for (const std::string& name : workloads) {
-    if (std::ranges::count(senders, name) > 0) continue;
+    if (std::ranges::contains(senders, name)) continue;
     refuse("--workload " + name,
            fmt::format("not a workload that sends requests ({})", suggestion(name, senders)));
   }
@@ -194,7 +194,7 @@ std::vector<std::pair<std::string, Treatment>> LoadedScenario::treatments() cons
   for (std::size_t i = 0; i < base_.workloads.size(); ++i) {
     const WorkloadSettings& workload = base_.workloads[i];
     const auto note = [&](Treatment how) { notes.emplace_back(workload.name, how); };
-    if (std::ranges::count(varied_, i) == 0) {
+    if (!std::ranges::contains(varied_, i)) {
       note(Treatment::fixed);
       continue;
     }

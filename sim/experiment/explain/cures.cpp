@@ -95,7 +95,7 @@ const Json& independent_settings(std::string_view model) { return declared(model
 bool is_adjustable(const ServiceSettings& service, const std::string& setting) {
   const Json& system = member_at(declared(all_models, "presets"), {service.preset});
   const Json& listed = member_at(system, {system.contains("only") ? "only" : "lacks"});
-  return (std::count(listed.begin(), listed.end(), setting) > 0) == system.contains("only");
+  return std::ranges::contains(listed, setting) == system.contains("only");
 }
 
 bool leads_to(const Scenario& scenario, const std::string& from, const std::string& to) {
@@ -115,7 +115,7 @@ std::size_t count_regions(const ServiceSettings& service, const Scenario& scenar
 }
 
 bool can_pass_by_luck(const std::string& check) {
-  return std::ranges::count(declared(all_models, "lucky_checks"), Json(check)) > 0;
+  return std::ranges::contains(declared(all_models, "lucky_checks"), Json(check));
 }
 
 std::vector<Concern> standing_concerns(const Observation& observed, const Scenario& scenario) {

@@ -51,7 +51,7 @@ CountScope scope_of(const Indicator& symptom, const RunHistory& history) {
   const Time from{from_seconds(symptom.from)};
   const auto is_affected = [&, workload, from](const Operation& each) {
     const auto includes = [](const Names& names, std::string_view name) {
-      return names.empty() || std::find(names.begin(), names.end(), name) != names.end();
+      return names.empty() || std::ranges::contains(names, name);
     };
     return each.workload == workload && each.completed >= from &&
            includes(symptom.kinds, name_of(each.kind)) &&
@@ -132,7 +132,7 @@ std::vector<Indicator> measure_counts(const Summary& run) {
   }
   const Diagnosis& diagnosis = run.diagnosis;
   const std::string trigger = diagnosis.episodes.empty() ? "" : diagnosis.episodes[0].trigger.kind;
-  const bool none_died = std::ranges::count(Names{"pause", "slow", "link", "disk"}, trigger) > 0;
+  const bool none_died = std::ranges::contains(Names{"pause", "slow", "link", "disk"}, trigger);
   for (const auto& each : run.workloads) {
     add("inverted_reads", "inverted reads", each.name, each.all().numbers("inverted_reads"),
         each.all().stale_reads == 0);

@@ -60,7 +60,7 @@ Rerun with_step(const Rerun& base, const Intervention& step) {
 bool overwrites(const Intervention& step, const Intervention& earlier) {
   return !step.cure.empty() && step.subject != earlier.subject &&
          std::ranges::any_of(step.assignments, [&](const Assignment& each) {
-           return std::ranges::count(earlier.assignments, each.pointer, &Assignment::pointer) > 0;
+           return std::ranges::contains(earlier.assignments, each.pointer, &Assignment::pointer);
          });
 }
 
@@ -230,7 +230,7 @@ class Investigation {
     std::vector<Rerun> batch;
     for (const Intervention& step : remedies_for({*remaining}, best->observed->run.diagnosis,
                                                  full_size(document), document.root(), registry_)) {
-      if (std::ranges::count(best->steps, step.idea(), &Intervention::cure) > 0) continue;
+      if (std::ranges::contains(best->steps, step.idea(), &Intervention::cure)) continue;
       Rerun next = with_valid_step(*best, step);
       const auto undone = [&](const Intervention& each) {
         return (!each.from.empty() && each.from == each.to) || overwrites(step, each);
@@ -403,7 +403,7 @@ bool Outcomes::helps(const Rerun& rerun) const {
   const auto has_step = [&](const Intervention& step) {
     return std::ranges::any_of(rerun.steps, [&](const Intervention& own) {
       return own.subject == step.subject &&
-             (own.to == step.to || std::ranges::count(own.via, step.to) > 0);
+             (own.to == step.to || std::ranges::contains(own.via, step.to));
     });
   };
   const auto does_as_well = [&](const Rerun& part) {

@@ -200,7 +200,7 @@ class Prescription {
   void add(const Json& cure, std::vector<Intervention>& changes) const {
     for (const char* key : {"when", "unless"}) {
       for (const auto& [name, values] : member_at(cure, {key}).items()) {
-        const bool listed = std::count(values.begin(), values.end(), fact(name)) > 0;
+        const bool listed = std::ranges::contains(values, fact(name));
         if (listed != (std::string_view(key) == "when")) return;
       }
     }
@@ -216,7 +216,7 @@ class Prescription {
       }
     }
     if (cure.contains("clients") &&
-        std::ranges::count(scenario_.workloads, service_.name, &WorkloadSettings::target) == 0)
+        !std::ranges::contains(scenario_.workloads, service_.name, &WorkloadSettings::target))
       return;
     for (const WorkloadSettings& workload : scenario_.workloads) {
       if (workload.target != service_.name) continue;
@@ -488,7 +488,7 @@ std::vector<Assignment> held_settings(const Scenario& before, const Scenario& af
     for (const Json& each : independent_settings(service.model->name())) {
       const auto name = each.get<std::string>();
       const SuspectSetting was("services", service.name, name, before);
-      if (std::ranges::count(assignments, was.pointer(), &Assignment::pointer) > 0) {
+      if (std::ranges::contains(assignments, was.pointer(), &Assignment::pointer)) {
         is_changed = true;
       } else if (was.value() != SuspectSetting("services", service.name, name, after).value()) {
         moved.push_back({was.pointer(), was.value()});

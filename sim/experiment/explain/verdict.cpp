@@ -130,7 +130,7 @@ std::size_t choose_best(Reruns& remedies, double noise) {
   if (remedies.empty()) return 0;
   const auto includes = [](const Rerun* whole, const Rerun* part) {
     return std::ranges::all_of(part->assignments, [&](const Assignment& each) {
-      return std::ranges::count(whole->assignments, each.text(), &Assignment::text) > 0;
+      return std::ranges::contains(whole->assignments, each.text(), &Assignment::text);
     });
   };
   auto end = remedies.begin() + 1;

@@ -37,8 +37,7 @@ Json with_bounded_delays(Json written, const Json& own_faults) {
   };
   std::vector<Json> kept;
   for (Json& fault : written["faults"]) {
-    if (!fault.contains(factor) || std::count(own_faults.begin(), own_faults.end(), fault) > 0)
-      continue;
+    if (!fault.contains(factor) || std::ranges::contains(own_faults, fault)) continue;
     auto product = fault[factor].get<double>();
     for (const Json& other : kept) {
       if (ends_after(fault, other) && ends_after(other, fault))

@@ -195,7 +195,7 @@ class Hunt {
     for (const ServiceSettings& service : scenario_->services) {
       for (std::string& name : checks_of(service)) {
         if (name == options_.claim) return;
-        if (std::find(names.begin(), names.end(), name) == names.end()) {
+        if (!std::ranges::contains(names, name)) {
           names.push_back(std::move(name));
         }
       }
@@ -279,7 +279,7 @@ class Hunt {
         checked_invariants_ |= findings[i].checked_invariants;
         // A plug-in that refuses one copy of a forwarded write cannot know the fate of the other.
         if (findings[i].has_refusal && has_plugin_model(*scenario_) && options_.hazards.empty() &&
-            batch[i]["faults"].dump().find("\"duplication\"") != std::string::npos) {
+            batch[i]["faults"].dump().contains("\"duplication\"")) {
           refused_duplicate_ = true;
           continue;
         }

@@ -67,7 +67,7 @@ class Swarm {
  private:
   using Names = std::vector<std::string>;
 
-  bool draws(const char* key) const { return std::ranges::count(drawn_, key) > 0; }
+  bool draws(const char* key) const { return std::ranges::contains(drawn_, key); }
   template <class T>
   T pick(const std::vector<T>& choices) {
     return choices[to_size(random_.below(choices.size()))];

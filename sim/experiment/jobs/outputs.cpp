@@ -131,7 +131,7 @@ void check_outputs(const std::string& folder, const Outputs& outputs,
   std::error_code error;
   for (const auto& entry : std::filesystem::directory_iterator(folder, error)) {
     const std::string name = entry.path().filename();
-    if (std::ranges::count(outputs.groups, manifest.group_of(name)) > 0) {
+    if (std::ranges::contains(outputs.groups, manifest.group_of(name))) {
       refuse_if_input(entry.path(), inputs);
     }
     if (!outputs.charts.empty() && std::regex_match(name, chart)) names.insert(name);

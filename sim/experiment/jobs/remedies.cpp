@@ -11,7 +11,7 @@ std::string period_remedy(const Scenario& scenario, Duration bound) {
     for (const ParameterInfo& info : list.info()) {
       if (info.kind != ParameterKind::duration) continue;
       // Every CPU time has the word "work" in its name. Less of it makes no more events.
-      if (fmt::format("_{}_", info.name).find("_work_") != std::string::npos) continue;
+      if (fmt::format("_{}_", info.name).contains("_work_")) continue;
       const auto span_of = [](const ParameterValue& value) {
         const auto* text = std::get_if<std::string>(&value);
         const Duration span = text == nullptr ? Duration::zero() : parse_duration(*text);

@@ -70,7 +70,7 @@ void collect_changes(Changes& changes, const Json::json_pointer& at, const Json&
     note_change(changes, at, &stored, &now);
   } else if (!at.empty() && at.back() == "figures") {  // the names of a model's own metrics
     for (const Json& name : stored) {
-      if (std::find(now.begin(), now.end(), name) != now.end()) continue;
+      if (std::ranges::contains(now, name)) continue;
       note_change(changes, at, &name, nullptr);
     }
   } else {

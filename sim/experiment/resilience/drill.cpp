@@ -165,7 +165,7 @@ std::vector<DrillResult::Errors> errors_in(const HistoryCounter& counter, const 
 
 bool has_retries(const Run& run) {
   for (const auto& entries : run.recorder().reason_log().intervals()) {
-    if (std::ranges::count(entries, &reasons::retries, &ReasonLog::Entry::reason) > 0) return true;
+    if (std::ranges::contains(entries, &reasons::retries, &ReasonLog::Entry::reason)) return true;
   }
   return std::ranges::any_of(run.scenario().workloads,
                              [](const WorkloadSettings& each) { return each.retry.attempts > 1; });
@@ -239,7 +239,7 @@ NodeRoles roles_in(const Run& run, const Json& result) {
       roles[i] = idle ? NodeRole::idle : NodeRole::active;
       if (service->has_gauges() && service->node(i)->gauges().leads) roles[i] = NodeRole::leader;
     }
-    if (std::ranges::count(roles, NodeRole::leader) == 0) continue;
+    if (!std::ranges::contains(roles, NodeRole::leader)) continue;
     std::ranges::replace(roles, NodeRole::active, NodeRole::follower);
     std::ranges::replace(roles, NodeRole::idle, NodeRole::follower);
   }
@@ -286,7 +286,7 @@ summary::Named<DrillResult::Consumer> consumers_in(const summary::Summary& resul
   const double to = phase == "all" ? schedule.end() : schedule.repair();
   summary::Named<DrillResult::Consumer> consumers;
   for (const summary::Service& each : result.services) {
-    if (std::ranges::count(each.figures, "consumer_lag_time") == 0) continue;
+    if (!std::ranges::contains(each.figures, "consumer_lag_time")) continue;
     consumers.add({each.name, each.all().numbers("consumer_lag_time"),
                    each.all().numbers("dead_letters"), each.phases[phase].numbers("processed"),
                    static_cast<double>(counter.count(sent_between(scenario, from, to)).served)});

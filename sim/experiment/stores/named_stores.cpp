@@ -30,7 +30,7 @@ std::vector<std::string> names_where(bool (*wanted)(const Model&), const Registr
   }
   std::vector<std::string> names;
   for (const Preset& preset : presets()) {
-    if (std::ranges::count(models, preset.model) > 0) names.push_back(preset.name);
+    if (std::ranges::contains(models, preset.model)) names.push_back(preset.name);
   }
   names.insert(names.end(), models.begin(), models.end());
   return names;
@@ -121,7 +121,7 @@ Json named_store(const std::string& name, const ClusterShape& shape, const Regis
     for (const auto& each : configurations.items()) known.push_back(title + ":" + each.key());
     const bool has_levels =
         preset != nullptr &&
-        std::ranges::count(preset->defaults, "deadlock_timeout", &PresetDefault::parameter) > 0;
+        std::ranges::contains(preset->defaults, "deadlock_timeout", &PresetDefault::parameter);
     title = spelled_as(
         name, known,
         has_levels

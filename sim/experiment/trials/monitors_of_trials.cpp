@@ -63,7 +63,7 @@ Json understated_in_any(const std::vector<MonitoredTrial>& trials, const std::st
          member_at(*trial.reports, {name, "understated_percentiles"}).items()) {
       Json& all = phases[phase];
       for (const Json& metric : metrics) {
-        if (std::find(all.begin(), all.end(), metric) == all.end()) all.push_back(metric);
+        if (!std::ranges::contains(all, metric)) all.push_back(metric);
       }
     }
   }

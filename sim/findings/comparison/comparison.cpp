@@ -30,9 +30,7 @@ void place_in(Finding& finding, const std::string& where) {
 
 /// Two texts tell the same if only their numbers differ.
 std::string without_numbers(std::string text) {
-  std::erase_if(text, [](char each) {
-    return std::string_view("0123456789.,").find(each) != std::string_view::npos;
-  });
+  std::erase_if(text, [](char each) { return std::string_view("0123456789.,").contains(each); });
   return text;
 }
 
@@ -450,7 +448,7 @@ Findings own_findings(const ComparedRuns& runs, const std::vector<PageSetup>& se
   Findings found;
   const auto add = [&](std::size_t run, Finding each) {
     const auto has_it = [&](const Findings& own) {
-      return std::ranges::count(own, each.harm, &Finding::harm) > 0;
+      return std::ranges::contains(own, each.harm, &Finding::harm);
     };
     const bool is_shared = std::ranges::all_of(remarks, has_it);
     if (is_shared && run > 0) return;
@@ -535,7 +533,7 @@ std::string as_clause(std::string text) {
 
 std::string because(const std::string& cause) {
   if (cause.empty()) return "";
-  return (cause.find(": ") == std::string::npos ? ": " : ", since ") + as_clause(cause);
+  return (!cause.contains(": ") ? ": " : ", since ") + as_clause(cause);
 }
 
 std::string placed_in(const std::string& where, const std::string& sentence) {

@@ -231,7 +231,7 @@ StatedConditions conditions_of(const ComparedRuns& runs, const std::vector<Row>&
     if (each.lost_by.empty() || !each.assumes.empty() || !each.risk.empty()) continue;
     for (const ComparedRun& run : runs) {
       const auto names_it = [&](const Conditions& other) {
-        return std::ranges::count(other.runs, run.name) > 0;
+        return std::ranges::contains(other.runs, run.name);
       };
       if (lost_by(run) == each.lost_by && std::ranges::none_of(all, names_it))
         each.runs.push_back(run.name);
@@ -239,7 +239,7 @@ StatedConditions conditions_of(const ComparedRuns& runs, const std::vector<Row>&
   }
   StatedConditions found;
   const bool shows_guarantee = std::ranges::any_of(table, [](const Row& each) {
-    return std::ranges::count(each.cells, "guaranteed", &Cell::text) > 0;
+    return std::ranges::contains(each.cells, "guaranteed", &Cell::text);
   });
   for (const Conditions& each : all) {
     found.findings.push_back(finding(each));

@@ -19,7 +19,7 @@ namespace {
 /// Whether `one` has a preset that `other` lacks, and `other` does not merely lack that service.
 bool substitutes(const Summary& one, const Summary& other) {
   const auto lacks = [](const Summary& run, const Service& service) {
-    return std::ranges::count(run.services, service.preset, &Service::preset) == 0;
+    return !std::ranges::contains(run.services, service.preset, &Service::preset);
   };
   return std::ranges::any_of(one.services, [&](const Service& own) {
     if (own.preset.value_or("").empty() || !lacks(other, own)) return false;

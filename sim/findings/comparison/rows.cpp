@@ -48,7 +48,7 @@ void add_class_rows(const ComparedRuns& runs, std::vector<Row>& table) {
                        const std::function<std::string(const Summary&)>& cell_of) {
     std::vector<Cell> cells;
     for (const ComparedRun& run : runs) cells.push_back({cell_of(run.summary)});
-    if (std::ranges::count(cells, "", &Cell::text) == 0 &&
+    if (!std::ranges::contains(cells, "", &Cell::text) &&
         std::ranges::count(cells, cells[0].text, &Cell::text) < std::ssize(cells))
       table.push_back({title, cells});
   };

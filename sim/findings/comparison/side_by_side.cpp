@@ -31,7 +31,7 @@ class SideBySide {
     Names names;
     for (const ComparedRun& run : runs_) {
       for (const auto& each : std::invoke(records_of, run.summary)) {
-        if (std::ranges::count(names, each.name) == 0) names.push_back(each.name);
+        if (!std::ranges::contains(names, each.name)) names.push_back(each.name);
       }
     }
     return names;

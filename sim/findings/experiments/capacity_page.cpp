@@ -28,7 +28,7 @@ std::set<std::size_t> telling_points(const std::vector<capacity::Point>& curve) 
 /// If several objectives are missed, the cell names the one that limits the capacity.
 Cell objectives_cell(const StoredCapacity& answer, const capacity::Point& point) {
   if (point.missed.empty()) return {.text = "met", .tone = Tone::good};
-  const bool limits = std::count(point.missed.begin(), point.missed.end(), answer.limited_by) > 0;
+  const bool limits = std::ranges::contains(point.missed, answer.limited_by);
   const std::size_t which = limits ? *answer.limited_by : point.missed[0];
   const capacity::Standing& own = answer.objectives.at(which);
   const std::string name = own.metric.empty() ? own.text.substr(0, own.text.find(' ')) : own.metric;

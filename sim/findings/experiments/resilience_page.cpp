@@ -121,9 +121,8 @@ Page page_of_designs(const std::vector<StoredYear>& years, const Findings& compa
     if (next < year.findings.size() && next != year.position_of("import_caveat"))
       table.notes.push_back(whose + year.findings[next]);
     for (const std::string& note : year.notes) {
-      const bool is_shared = std::ranges::all_of(years, [&](const StoredYear& other) {
-        return std::ranges::count(other.notes, note) > 0;
-      });
+      const bool is_shared = std::ranges::all_of(
+          years, [&](const StoredYear& other) { return std::ranges::contains(other.notes, note); });
       if (!is_shared || &year == years.data())
         assumptions.notes.push_back((is_shared ? "" : whose) + note);
     }

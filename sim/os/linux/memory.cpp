@@ -43,7 +43,7 @@ std::uint64_t group_limit(const char* root, std::string group, const char* file)
   for (;; group.resize(group.rfind('/'))) {
     const std::string path = root + group + file;
     lowest = std::min(lowest, kernel_number(path.c_str(), "").value_or(unlimited_memory));
-    if (group.find('/') == std::string::npos) return lowest;
+    if (!group.contains('/')) return lowest;
   }
 }
 
@@ -69,7 +69,7 @@ std::uint64_t memory_limit() {
     const std::string group = line.substr(std::min(line.find('/'), line.size()));
     if (line.starts_with("0::")) {
       lowest = std::min(lowest, group_limit("/sys/fs/cgroup", group, "/memory.max"));
-    } else if (line.find(":memory:") != std::string::npos) {
+    } else if (line.contains(":memory:")) {
       lowest =
           std::min(lowest, group_limit("/sys/fs/cgroup/memory", group, "/memory.limit_in_bytes"));
     }

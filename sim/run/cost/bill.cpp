@@ -251,7 +251,7 @@ class MonthlyBill {
     }
     if (!tariff.write_unit || events == 0) return calls;
     const ServiceTally& tally = run_.recorder().services()[service].front();
-    if (std::ranges::count(tally.figures->ratios(), tariff.payload_metric, &Ratio::figure) == 0) {
+    if (!std::ranges::contains(tally.figures->ratios(), tariff.payload_metric, &Ratio::figure)) {
       return calls;
     }
     const double size = std::round(amount_of(service, tariff.payload_metric) / events);
@@ -267,7 +267,7 @@ class MonthlyBill {
     for (const EventKind* kind : tally.figures->kinds()) {
       if (kind->figure == metric) return static_cast<double>(tally.count(*kind));
     }
-    if (std::ranges::count(tally.figures->ratios(), metric, &Ratio::figure) == 0) {
+    if (!std::ranges::contains(tally.figures->ratios(), metric, &Ratio::figure)) {
       throw std::logic_error(metric + ": declare_billing() must name a metric of the model");
     }
     return tally.ratio(metric).value_or(0) * length_;

@@ -217,7 +217,7 @@ BillingMeter::BillingMeter(const Scenario& scenario, Simulation& simulation,
     const bool stores_keys = pricing.billing.stores_keys && pricing.billing.growth_metric.empty();
     counters_.push_back(std::make_unique<RequestCounter>(scenario, i, *services[i], stores_keys));
     const bool is_target =
-        std::ranges::count(scenario.workloads, services[i]->name(), &WorkloadSettings::target) > 0;
+        std::ranges::contains(scenario.workloads, services[i]->name(), &WorkloadSettings::target);
     for (std::size_t number = 0; number < services[i]->size(); ++number) {
       Endpoint& endpoint = services[i]->endpoint(number);
       if (stores_keys || pricing.managed) endpoint.observe_requests(counters_.back().get());

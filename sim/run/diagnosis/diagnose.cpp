@@ -430,7 +430,7 @@ class Diagnostician {
       const std::vector<std::uint16_t>& regions = episode.symptom.regions;
       std::erase_if(healthy, [&](const TracedOperation& each) {
         return !was_served(each.operation) ||
-               (!regions.empty() && std::ranges::count(regions, each.operation.region) == 0);
+               (!regions.empty() && !std::ranges::contains(regions, each.operation.region));
       });
       usual = mean_charges(ledger(), healthy);
       affected = affected_in(episode, bad);
@@ -501,7 +501,7 @@ class Diagnostician {
           has_replicas(*service.model, service.parameters.get()) ||
           (run_.services()[event.service]->resolver() != nullptr && !episode.blockages.empty());
       return may_be_bystander && !ends_outage &&
-             std::ranges::count(episode.blockages, event.service, &Blockage::service) == 0 &&
+             !std::ranges::contains(episode.blockages, event.service, &Blockage::service) &&
              !(episode.limit && episode.limit->usage.key.of == event.service) &&
              !(episode.delay && episode.delay->charge.resource.of == event.service);
     });

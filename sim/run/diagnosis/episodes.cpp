@@ -31,7 +31,7 @@ std::vector<std::size_t> distinct_suspects(const Run& run, std::vector<FaultSpan
   std::erase_if(faults, [&](const FaultSpan& each) {
     const FaultSettings& fault = run.scenario().faults[each.fault];
     return changes_only_workloads(run, each) &&
-           std::ranges::count(spike_ends, fault.at + *fault.length) > 0;
+           std::ranges::contains(spike_ends, fault.at + *fault.length);
   });
   return positions_of(faults);
 }
@@ -146,7 +146,7 @@ void EpisodeFinder::find_failed_and_slow() {
 }
 
 void EpisodeFinder::find_stale() {
-  if (std::ranges::find(evidence_.stale, true) == evidence_.stale.end()) return;
+  if (!std::ranges::contains(evidence_.stale, true)) return;
   const TimeWindow calm = evidence_.without_faults();
   double reads = 0;
   for_each_read(evidence_, workload_, {&calm, 1}, [&](const Operation&, bool stale) {

@@ -15,7 +15,7 @@ namespace {
 
 bool strikes(const Scenario& scenario, OwnerId service, const FaultSettings& fault,
              const std::vector<HostId>& hosts) {
-  return std::ranges::count(fault.roles, service, &RoleTarget::service) > 0 ||
+  return std::ranges::contains(fault.roles, service, &RoleTarget::service) ||
          std::ranges::find_first_of(hosts, scenario.services[service].hosts) != hosts.end();
 }
 
@@ -104,7 +104,7 @@ std::string why_it_forgets(const Scenario& scenario, OwnerId service, Time at) {
   for (const FaultSettings& fault : scenario.faults) {
     const auto* crash = std::get_if<CrashFault>(&fault.fault);
     if (crash == nullptr || crash->disk == DiskFate::kept) continue;
-    if (std::ranges::count(crash->nodes, service, &NodeRef::service) > 0 ||
+    if (std::ranges::contains(crash->nodes, service, &NodeRef::service) ||
         strikes(scenario, service, fault, crash->hosts)) {
       if (crash->disk == DiskFate::lost) return "a disk was lost";
       if (in_memory || syncs) continue;

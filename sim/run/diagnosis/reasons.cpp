@@ -174,7 +174,7 @@ std::vector<ReasonLog::Entry> find_changes(const Evidence& evidence, const Episo
   changes.reserve(last.size());
   for (const auto& [key, entry] : last) changes.push_back(entry);
   // Another group of consumers may feed this one, but what happened in its own is nearer.
-  if (std::ranges::count(changes, episode.of, &ReasonLog::Entry::service) > 0) {
+  if (std::ranges::contains(changes, episode.of, &ReasonLog::Entry::service)) {
     std::erase_if(changes, [&](const ReasonLog::Entry& entry) {
       return entry.service != episode.of && source_of(run.scenario().services[entry.service]);
     });

@@ -37,7 +37,7 @@ std::set<EndpointId> struck_nodes(const Run& run, const FaultSpan& span) {
   for (const auto& service : run.services()) {
     for (std::size_t i = 0; i < service->size(); ++i) {
       const Endpoint& node = service->endpoint(i);
-      if (names.contains(node.name()) || std::ranges::count(hosts, node.host()) > 0)
+      if (names.contains(node.name()) || std::ranges::contains(hosts, node.host()))
         struck.insert(node.id());
     }
   }

@@ -58,8 +58,8 @@ void add_outages_of_all_kinds(const WorkloadOutages& clients,
     if (each.group->kind) continue;
     const auto region = each.group->region;
     if (const auto side = each.group->side; region || side) {
-      if (region ? std::ranges::count(symptom.regions, *region) > 0
-                 : std::ranges::count(symptom.sides, clients.sides().names[*side]) > 0)
+      if (region ? std::ranges::contains(symptom.regions, *region)
+                 : std::ranges::contains(symptom.sides, clients.sides().names[*side]))
         symptom.regional_outage = std::max(symptom.regional_outage, each.longest);
     } else if (each.count == 1 && each.longest == symptom.outage && episode.windows.size() == 1 &&
                episode.from() < each.last.from) {
@@ -110,7 +110,7 @@ void add_outage(const WorkloadOutages& clients, Episode& episode) {
   symptom.regions.clear();
   symptom.sides.clear();
   const auto add_new = [](auto& list, const auto& member) {
-    if (member && std::ranges::find(list, *member) == list.end()) list.push_back(*member);
+    if (member && !std::ranges::contains(list, *member)) list.push_back(*member);
   };
   for (const GroupOutages& each : groups) {
     if (narrowness(each) != narrowest) continue;

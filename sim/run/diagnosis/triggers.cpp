@@ -137,7 +137,7 @@ const StoreOperation* operation_of(const Run& run, const FaultSpan& span) {
   const auto& all = run.services()[change->steps.front().service]->view().layout->operations;
   const auto found = std::ranges::find_if(all, [&](const StoreOperation& each) {
     return each.at == span.from &&
-           std::ranges::count(change->steps.front().orders, each.kind, &StoreOrder::kind) > 0;
+           std::ranges::contains(change->steps.front().orders, each.kind, &StoreOrder::kind);
   });
   return found == all.end() ? nullptr : &*found;
 }
@@ -198,7 +198,7 @@ Trigger suspects_of(const Run& run, TimeWindow harm, Duration grace) {
       span.to = std::min(done->ended, done->superseded);
     if (span.to >= harm.from - grace) {
       recent.push_back(span);
-    } else if (std::ranges::count(trigger.earlier, span.fault, &FaultSpan::fault) == 0) {
+    } else if (!std::ranges::contains(trigger.earlier, span.fault, &FaultSpan::fault)) {
       trigger.earlier.push_back(span);
     }
   }

@@ -19,7 +19,7 @@ ReplicaTracker::ReplicaTracker(const Service& service)
 void ReplicaTracker::follow_members(const Service& service, std::uint32_t copy) {
   const std::vector<EndpointId> replicas = service.replica_nodes(0, copy);
   std::vector<EndpointId> others = service.view(copy).nodes;
-  std::erase_if(others, [&](EndpointId each) { return std::ranges::count(replicas, each) > 0; });
+  std::erase_if(others, [&](EndpointId each) { return std::ranges::contains(replicas, each); });
   flush(copy).exclude(service.world().queue.now(), std::move(others));
 }
 

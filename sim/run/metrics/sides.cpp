@@ -81,7 +81,7 @@ std::vector<HostId> replica_hosts_behind(const Scenario& scenario, std::uint16_t
 
 /// The number of groups for a host that is in none, and so reaches all.
 std::size_t partition_group_of(const PartitionFault& partition, HostId host) {
-  const auto has_it = [&](const auto& group) { return std::ranges::count(group, host) > 0; };
+  const auto has_it = [&](const auto& group) { return std::ranges::contains(group, host); };
   return static_cast<std::size_t>(std::ranges::find_if(partition.groups, has_it) -
                                   partition.groups.begin());
 }

@@ -125,7 +125,7 @@ void WriteLedger::forgets(Time at, EndpointId node) {
 void WriteLedger::abandon(Time at, Key key, const std::vector<EndpointId>& heirs) {
   for (std::uint32_t each = keys_[key].first_copy; each != no_copy; each = copies_[each].next) {
     const Copy& copy = copies_[each];
-    if (copy.write == no_write || std::ranges::count(heirs, copy.node) > 0) continue;
+    if (copy.write == no_write || std::ranges::contains(heirs, copy.node)) continue;
     add(abandoned_, copy.write);
     drops_.push_back({at, nil, copy.write, copy.node, false});
   }

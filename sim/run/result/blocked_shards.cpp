@@ -154,7 +154,7 @@ class BlockedShards : public ShardedService {
     const Symptom& symptom = episode.symptom;
     const Sides sides = symptom.sides.empty() ? Sides() : sides_of(run_, workload);
     const auto is_among = [](const auto& some, const auto& one) {
-      return some.empty() || std::ranges::count(some, one) > 0;
+      return some.empty() || std::ranges::contains(some, one);
     };
     const Duration margin = episode.to() - episode.from() + default_deadline;
     const auto& all = run_.history().operations;

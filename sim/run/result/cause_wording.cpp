@@ -30,7 +30,7 @@ constexpr double min_client_share = 0.2;
 bool is_clients_choice(const ObstacleKind& kind) {
   constexpr std::array<std::string_view, 5> names{"dead_node", "isolated_node", "finding_leader",
                                                   "reconnecting", "stalled_connection"};
-  return std::ranges::count(names, kind.name) > 0 && &kind != &peer_backs_off;
+  return std::ranges::contains(names, kind.name) && &kind != &peer_backs_off;
 }
 
 /// Whether `driver_connect_timeout` is what ends the attempts of `caller` at a silent node.
@@ -66,9 +66,9 @@ bool connects_slowly(const Run& run, const BlockedAttempt& attempt) {
     if (link == nullptr || link->loss > 0) return false;
     const auto hits_leader = [&](const Strike& strike) {
       return &run.spans()[strike.span] == &span &&
-             std::ranges::count(strike.nodes, leader.name()) > 0;
+             std::ranges::contains(strike.nodes, leader.name());
     };
-    is_slow |= (std::ranges::count(link->from, leader.host()) > 0 ||
+    is_slow |= (std::ranges::contains(link->from, leader.host()) ||
                 std::ranges::any_of(run.strikes(), hits_leader)) &&
                (link->extra_latency > Duration::zero() || link->latency_factor > 1);
   }
@@ -134,8 +134,8 @@ std::string CauseWording::blockage(const Blockage& of) const {
   std::string text =
       text_of({.text = pattern}, of.service,
               of.groups.size() > 1 ? fmt::format("each of {} shards", of.groups.size()) : group);
-  if (of.groups.size() > 1 && of.nodes.size() > 1 && text.find("{node}") != std::string::npos &&
-      obstacle.kind->text.find("{service}") == std::string_view::npos) {
+  if (of.groups.size() > 1 && of.nodes.size() > 1 && text.contains("{node}") &&
+      !obstacle.kind->text.contains("{service}")) {
     text += ", and likewise in " + with_count(of.groups.size() - 1, "more shard");
   } else if (of.nodes.size() > 1 && ((of.example.is_misdirected && !obstacle.setting.empty()) ||
                                      obstacle.kind == &obstacles::dead_node ||

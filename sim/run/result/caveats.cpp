@@ -47,7 +47,7 @@ bool is_understated(const Json& subject, const std::string& phase, const std::st
   const auto phases = subject.find("understated_percentiles");
   if (phases == subject.end() || !phases->contains(phase)) return false;
   const Json& marked = phases->at(phase);
-  return std::find(marked.begin(), marked.end(), Json(metric)) != marked.end();
+  return std::ranges::contains(marked, Json(metric));
 }
 
 double share_cut_short(const Json& phase) {

@@ -100,7 +100,7 @@ Json isolation_of(const ServiceSettings& store) {
   std::map<std::string, std::string> facts = std::ranges::min(all, {}, strength)->isolation;
   for (const ServiceSettings* each : all) {
     for (const auto& [key, reason] : each->isolation) {
-      if (key.ends_with("_because") && facts[key].find(reason) == std::string::npos)
+      if (key.ends_with("_because") && !facts[key].contains(reason))
         facts[key] += (facts[key].empty() ? "" : "; ") + reason;
     }
   }

@@ -48,7 +48,7 @@ const std::vector<ResultGroup>& result_groups() {
 
 std::string group_of_fixed_name(const std::string& name) {
   for (const ResultGroup& group : result_groups()) {
-    if (std::ranges::count(group.others, name) > 0) return group.main;
+    if (std::ranges::contains(group.others, name)) return group.main;
   }
   return name;
 }
@@ -89,12 +89,11 @@ Manifest::Manifest(std::string folder) : folder_(std::move(folder)) {
   std::istringstream lines(manifest_is_foreign_ ? "" : text);
   for (std::string line, name; std::getline(lines, line);) {
     std::istringstream fields(line);
-    if (!std::getline(fields, name, '\t') || fields.eof() || line.find('/') != std::string::npos)
-      continue;
+    if (!std::getline(fields, name, '\t') || fields.eof() || line.contains('/')) continue;
     if (line.ends_with('\t')) entries_[name].digests.clear();
     // Either field may be missing. Only a group has a dot.
     for (std::string field; fields >> field;) {
-      if (field.find('.') != std::string::npos) {
+      if (field.contains('.')) {
         entries_[name].group = field;
       } else {
         entries_[name].digests.insert(field);
@@ -133,7 +132,7 @@ void Manifest::adopt() {
     for (const char* extension : {".svg", ".vl.json", ".png", ".pdf"}) {
       if (is_figure && name == stem + extension) note(name, page);
     }
-    if (cap.find(R"("file": ")" + name + '"') != std::string::npos) note(name, "cap.json");
+    if (cap.contains(R"("file": ")" + name + '"')) note(name, "cap.json");
   }
 }
 

@@ -278,7 +278,7 @@ class ServiceAnalyst {
       const bool leads = begins_to_lead(event.kind);
       if (!leads || run_.recorder().service_of(event.node) != index) continue;
       const Json name = topology.regions[region_of(run_.world().endpoint(event.node).host())];
-      if (std::find(regions.begin(), regions.end(), name) == regions.end()) regions.push_back(name);
+      if (!std::ranges::contains(regions, name)) regions.push_back(name);
     }
     return regions;
   }

@@ -75,7 +75,7 @@ Json trends_json(const Run& run, const Series& series) {
 }
 
 Json timeline_json(const Run& run, const std::string& workload, const Series& series) {
-  const bool has_sides = std::ranges::count(series, "side", &SeriesRow::scope) > 0;
+  const bool has_sides = std::ranges::contains(series, "side", &SeriesRow::scope);
   std::map<std::string, TimelineRow> by_place;
   for (const SeriesRow& sample : series) {
     if (sample.metric != "availability" || sample.scope != (has_sides ? "side" : "region"))

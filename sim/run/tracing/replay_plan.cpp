@@ -22,7 +22,7 @@ class ReplayPlanner {
     bool has_transactions = false;  // Their parts send no messages of their own.
     for (OperationId id = 0; id < history_.size(); ++id) {
       const Operation& each = history_[id];
-      if (std::ranges::find(workloads, each.workload) == workloads.end()) continue;
+      if (!std::ranges::contains(workloads, each.workload)) continue;
       has_transactions |= each.kind == OperationKind::transaction;
       if (each.reads() || each.writes()) by_key[each.key].push_back(id);
     }

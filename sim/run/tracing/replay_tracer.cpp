@@ -428,8 +428,8 @@ void ReplayTracer::find_reached(StoredKey subject, OperationId id, OperationPath
   }
   // The heartbeats by which a leader confirms its lead carry key 0, but no value.
   if (operation.reads() && subject.key == 0 &&
-      std::ranges::count(conditions(path.server), std::string_view("leader"),
-                         &NodeCondition::role) > 0) {
+      std::ranges::contains(conditions(path.server), std::string_view("leader"),
+                            &NodeCondition::role)) {
     path.votes.clear();
   }
   if (!path.votes.empty()) {

@@ -17,7 +17,7 @@ class KeyHistory {
     const std::vector<std::uint16_t> workloads = run_.workloads_by_keeper()[subject.service];
     OperationId id = 0;
     for (const Operation& each : run_.history().operations) {
-      if (each.key == subject.key && std::ranges::count(workloads, each.workload) > 0) {
+      if (each.key == subject.key && std::ranges::contains(workloads, each.workload)) {
         if (each.writes()) numbers_.emplace(each.written, std::ssize(numbers_));
         if (each.writes() || each.reads()) ids_.push_back(id);
       }
@@ -67,7 +67,7 @@ class KeyHistory {
   Json ownership_json(EndpointId node) const {
     Json changes = Json::array();
     for (const KeyOwners& each : tracer_.owners(subject_)) {
-      const bool owns = std::ranges::count(each.nodes, node) > 0;
+      const bool owns = std::ranges::contains(each.nodes, node);
       if (changes.empty() || changes.back()["owns"] != owns)
         changes.push_back({{"at", seconds(each.at)}, {"owns", owns}});
     }
@@ -106,7 +106,7 @@ class KeyHistory {
       conditions.push_back(
           {{"at", seconds(each.at)}, {"role", std::string(each.role)}, {"side", each.side}});
     }
-    const bool is_replica = std::ranges::count(replicas_beside(node), node) > 0 ||
+    const bool is_replica = std::ranges::contains(replicas_beside(node), node) ||
                             versions.size() > 1 || versions[0]["version"] != 0;
     return {{"name", name_of(node)},
             {"kind", "node"},
@@ -279,7 +279,7 @@ class ExampleDiagram {
     for (const NodeEvent& event : tracer_.run().recorder().events()) {
       if (event.kind == EventKind::leader_elected &&
           event.at > operation(example_.write).completed &&
-          std::ranges::count(peers, event.node) > 0)
+          std::ranges::contains(peers, event.node))
         return &event;
     }
     return nullptr;
@@ -291,7 +291,7 @@ class ExampleDiagram {
     if (question == path.messages.end() || chosen_.size() + 2 > max_messages) return;
     const char* role = operation(question->operation).reads() ? "read" : "write";
     add(*question, role);
-    const bool is_call = std::ranges::count(path.messages, number, &TracedMessage::answers) > 0;
+    const bool is_call = std::ranges::contains(path.messages, number, &TracedMessage::answers);
     const auto answer = std::ranges::find_if(path.messages, [&](const TracedMessage& each) {
       return each.to == question->from && each.received != never &&
              (is_call ? each.answers : each.cause.number()) == number;

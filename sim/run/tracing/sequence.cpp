@@ -81,7 +81,7 @@ class SequenceBuilder {
     int elections = 0;
     for (auto each = all.rbegin(); each != all.rend() && elections < max_sequence_elections;
          ++each) {
-      if (!begins_to_lead(each->kind) || std::ranges::count(group, each->node) == 0) continue;
+      if (!begins_to_lead(each->kind) || !std::ranges::contains(group, each->node)) continue;
       ++elections;
       trace_back(each->node, each->at);
       const std::string term = each->number > 0 ? fmt::format(" of term {}", each->number) : "";
@@ -215,7 +215,7 @@ class SequenceBuilder {
     std::set<std::string> names;
     for (const Endpoint* each : run_.world().endpoints) {
       const bool drawn = lanes_.contains(each->id()) || !services_.contains(each->id());
-      if (drawn && std::ranges::count(hosts, each->host()) > 0) names.insert(lane(each->id()));
+      if (drawn && std::ranges::contains(hosts, each->host())) names.insert(lane(each->id()));
     }
     return names;
   }

@@ -130,7 +130,7 @@ Json ShardSampler::map_json() const {
     for (const std::uint32_t owner : owners_[i]) std::erase(left, owner);
     for (const std::uint32_t owner : owners_[i]) {
       ++owned[owner];
-      if (left.empty() || std::ranges::count(baseline_[i], owner) > 0) continue;
+      if (left.empty() || std::ranges::contains(baseline_[i], owner)) continue;
       if (!lost_keys_.contains(keys_[i])) ++moved;
       const std::pair flow(left.back(), owner);
       if (flows.size() < max_flows || flows.contains(flow)) ++flows[flow];

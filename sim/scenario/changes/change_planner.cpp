@@ -118,13 +118,13 @@ void apply_assignment(Document& document, const ChangeDraft& change,
   document.set(set.pointer, set.value.value->dump());
   const auto steps = *steps_of(set.pointer);
   if (steps[0] == "services" && set.value.value->is_null() &&
-      std::ranges::count(parts_of_work, steps[2]) > 0)
+      std::ranges::contains(parts_of_work, steps[2]))
     return document.erase(pointer_to("/services", steps[1]), steps[2]);
   if (steps[0] != "services" || (steps[2] != "entries" && steps[2] != "memory")) return;
   const std::string service = pointer_to("/services", steps[1]);
   const std::string other = steps[2] == "entries" ? "memory" : "entries";
-  if (std::ranges::count(change.set, pointer_to(service, other),
-                         &ChangeDraft::Assignment::pointer) == 0) {
+  if (!std::ranges::contains(change.set, pointer_to(service, other),
+                             &ChangeDraft::Assignment::pointer)) {
     document.erase(service, other);
   }
 }
@@ -217,7 +217,7 @@ class ChangePlanner {
 
   bool names_exist(const std::vector<std::string>& steps, const std::string& place) {
     const std::vector<std::string> names = member_names(state_->as_run[steps[0]]);
-    if (std::ranges::count(names, steps[1]) > 0) return true;
+    if (std::ranges::contains(names, steps[1])) return true;
     reading_.problem(place, fmt::format("unknown {} \"{}\" ({})",
                                         steps[0] == "services" ? "service" : "workload", steps[1],
                                         reading_.hint(steps[1], names)));
@@ -231,7 +231,7 @@ class ChangePlanner {
       for (const ChangeDraft::Assignment& each : draft->set) {
         const auto steps = *steps_of(each.pointer);
         const bool of_service = steps[0] == "services";
-        if (of_service && (is_operation(steps) || std::ranges::count(rolled_back, steps[1]) > 0))
+        if (of_service && (is_operation(steps) || std::ranges::contains(rolled_back, steps[1])))
           continue;
         apply_assignment(document, *draft, each);
       }
@@ -278,7 +278,7 @@ class ChangePlanner {
     std::vector<std::string> keys = changed_keys(old_values, new_values);
     const std::string own = pointer_to(pointer_to("", group), name);
     if (new_values.contains(Json::json_pointer("/arrivals/stages")) &&
-        std::ranges::count(keys, "arrivals") == 0 &&
+        !std::ranges::contains(keys, "arrivals") &&
         std::ranges::any_of(draft_->set, [&](const auto& each) {
           return each.pointer.starts_with(own + "/arrivals");
         })) {
@@ -538,7 +538,7 @@ class ChangePlanner {
 
   std::string label_for(const std::string& kind) {
     const auto is_taken = [&](const std::string& label) {
-      return std::ranges::count(scenario_.faults, label, &FaultSettings::label) > 0;
+      return std::ranges::contains(scenario_.faults, label, &FaultSettings::label);
     };
     if (!draft_->label.empty()) {
       if (is_taken(draft_->label)) {

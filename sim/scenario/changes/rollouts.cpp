@@ -57,7 +57,7 @@ std::optional<Duration> deregistration_delay_of(const Scenario& scenario,
                                                 const ServiceSettings& service) {
   std::optional<Duration> longest;
   for (const ServiceSettings& balancer : scenario.services) {
-    if (std::ranges::count(balancer.upstreams, &service - scenario.services.data()) == 0) continue;
+    if (!std::ranges::contains(balancer.upstreams, &service - scenario.services.data())) continue;
     longest = std::max(longest, duration_parameter(balancer, "deregistration_delay"));
   }
   return longest;

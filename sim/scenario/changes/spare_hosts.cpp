@@ -92,7 +92,7 @@ bool is_resizable_cache(const ServiceSettings& service) {
 
 bool is_autoscaled(std::span<const ServiceSettings> services, std::size_t position) {
   return std::ranges::any_of(services, [&](const ServiceSettings& other) {
-    return !other.model->answers() && std::ranges::count(other.upstreams, position) > 0;
+    return !other.model->answers() && std::ranges::contains(other.upstreams, position);
   });
 }
 

@@ -121,7 +121,7 @@ std::optional<StoreOrder> StoreOrders::read_leader(const Located& value, Time at
         order.is_site ? name_of_copy(store_.name, store_.copies, copy) : store_.name, *place);
     const ServiceView group = preview(reading_, store_, copy);
     for (std::uint32_t number = 0; number < members; ++number) {
-      if (std::ranges::count(hosts, store_.hosts[copy * nodes + number]) == 0) continue;
+      if (!std::ranges::contains(hosts, store_.hosts[copy * nodes + number])) continue;
       std::optional<std::string> own;
       for (const ScenarioRules* rules : reading_.registry.rules()) {
         if (!own) own = rules->refuse_leader(store_, group, number);
@@ -131,7 +131,7 @@ std::optional<StoreOrder> StoreOrders::read_leader(const Located& value, Time at
     }
     if (refusal && order.is_site) break;
   }
-  if (!refusal || (!order.is_site && std::ranges::count(order.may_lead, true) > 0)) return order;
+  if (!refusal || (!order.is_site && std::ranges::contains(order.may_lead, true))) return order;
   reading_.problem(value.pointer, *refusal);
   return std::nullopt;
 }

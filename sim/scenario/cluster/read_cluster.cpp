@@ -157,7 +157,7 @@ void ClusterReader::add_spare_nodes(std::span<const HostId> spare) const {
     for (const HostId host : store_.shards_share_process
                                  ? std::span<const HostId>(store_.cluster_hosts)
                                  : spare.subspan(shard % hosts_each * further, further)) {
-      if (std::ranges::count(group, host) == 0) all.push_back(host);
+      if (!std::ranges::contains(group, host)) all.push_back(host);
     }
   }
   store_.hosts = std::move(all);
@@ -328,7 +328,7 @@ void ClusterReader::add_parts(std::vector<ServiceSettings>& parts) const {
 void append_cluster_parts(Reading& reading, std::vector<ServiceSettings> parts) {
   std::vector<ServiceSettings>& services = reading.scenario.services;
   for (ServiceSettings& part : parts) {
-    if (std::ranges::count(services, part.name, &ServiceSettings::name) > 0) {
+    if (std::ranges::contains(services, part.name, &ServiceSettings::name)) {
       reading.problem_at_key(
           "/services", part.name,
           fmt::format("a part of the cluster {} has this name (choose another)", part.part_of));

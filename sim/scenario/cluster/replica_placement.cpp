@@ -61,9 +61,8 @@ class HostLoads {
     };
     std::vector<std::size_t> candidates;
     for (const auto& [zone, entries] : by_zone_) {
-      const auto free = std::ranges::find_if(entries, [&](const Entry& each) {
-        return std::ranges::count(group, each.position) == 0;
-      });
+      const auto free = std::ranges::find_if(
+          entries, [&](const Entry& each) { return !std::ranges::contains(group, each.position); });
       if (free != entries.end()) candidates.push_back(free->position);
     }
     return std::ranges::min(candidates, {}, rank);

@@ -13,7 +13,7 @@ namespace faultline {
 namespace {
 
 bool lists(const std::vector<HostId>& hosts, HostId host) {
-  return std::find(hosts.begin(), hosts.end(), host) != hosts.end();
+  return std::ranges::contains(hosts, host);
 }
 
 /// Whether the node was no member at the start, and is one now.

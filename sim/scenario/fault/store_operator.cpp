@@ -134,7 +134,7 @@ void StoreOperator::end_move(Group& group) {
   StoreOperation& operation = operations_[*move];
   if (std::exchange(group.is_promoting, false))
     operation.promoted = service_.roster(group.copy).has_promoted = true;
-  if (operation.superseded == never && std::ranges::count(groups_, move, &Group::move) == 0)
+  if (operation.superseded == never && !std::ranges::contains(groups_, move, &Group::move))
     operation.ended = now();
 }
 
@@ -150,7 +150,7 @@ void StoreOperator::pursue_leader(Group& group) {
   // The balancing of hosts does not wait for a member that is down.
   if (has_arrived || (!next && !group.move && !group.members)) return end_move(group);
   // A new leader would begin the copy to a joining node again.
-  if (!next || (!group.move && std::ranges::count(roster.states, MemberState::joining) > 0)) return;
+  if (!next || (!group.move && std::ranges::contains(roster.states, MemberState::joining))) return;
   if (leader && are_connected(group, *leader, *next)) {
     if (group.move && !group.predecessor) ++operations_[*group.move].switchovers;
     group.predecessor = leader;

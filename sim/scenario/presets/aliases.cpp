@@ -7,7 +7,7 @@
 namespace faultline {
 
 std::string unit_of_alias(const ParameterInfo& info) {
-  if (info.unit == Unit::size && info.alias.find('.') != std::string::npos) return "B";
+  if (info.unit == Unit::size && info.alias.contains('.')) return "B";
   if (info.unit != Unit::duration) return "";
   if (info.alias.ends_with(".ms")) return "ms";
   return info.alias.ends_with(".seconds") ? "s" : "";

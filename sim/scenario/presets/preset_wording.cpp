@@ -37,7 +37,7 @@ std::string_view preset_text(const ServiceSettings& service, std::string_view se
 
 bool hides_setting(const ServiceSettings& service, std::string_view setting) {
   const Json& hidden = wording_section(service, "hidden_settings");
-  return std::find(hidden.begin(), hidden.end(), Json(setting)) != hidden.end();
+  return std::ranges::contains(hidden, Json(setting));
 }
 
 std::vector<PresetAssumption> preset_assumptions(const ServiceSettings& service) {

@@ -113,7 +113,7 @@ Json merged_defaults(const Json& parent, const Json& child) {
   for (const Json& entry : own) replaced.push_back(entry.at("parameter").get<std::string>());
   Json merged = Json::array();
   for (Json entry : parent.at("defaults")) {
-    if (std::ranges::count(replaced, entry.at("parameter").get<std::string>()) > 0) continue;
+    if (std::ranges::contains(replaced, entry.at("parameter").get<std::string>())) continue;
     entry["basis"] = "As in the preset " + child.at("extends").get<std::string>() + ".";
     merged.push_back(std::move(entry));
   }

@@ -183,7 +183,7 @@ const Preset& preset_as_placed(Reading& reading, const Preset& preset, ServiceSe
   const std::string faults = reading.document.root().value("faults", Json()).dump();
   for (const char* role : {"leader", "follower", "primary", "primaries", "replica", "master",
                            "secondary", "secondaries", "standby"}) {
-    if (faults.find(fmt::format("\"{}/{}", service.name, role)) == std::string::npos) continue;
+    if (!faults.contains(fmt::format("\"{}/{}", service.name, role))) continue;
     service.notes.push_back(
         fmt::format("the fault of {}/{} keeps the model {} across regions, unlike the real system "
                     "(name a node for {})",

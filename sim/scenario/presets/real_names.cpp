@@ -67,7 +67,7 @@ Json real_names_of(const Json& service) {
       preset != nullptr ? preset->model : shown_value(service.value("model", Json()));
   Json names = Json::object();
   for (const auto& [models, own] : by_model.items()) {
-    if (("|" + models + "|").find("|" + model + "|") != std::string::npos) names.update(own);
+    if (("|" + models + "|").contains("|" + model + "|")) names.update(own);
   }
   if (service.contains("shards")) names.update(by_model.at("sharded"));
   if (preset != nullptr) names.update(preset->real_names);

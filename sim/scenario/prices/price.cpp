@@ -20,7 +20,7 @@ double Rate::cost(double amount, double unit) const {
 
 const Rate* Price::named(std::string_view region) const {
   const auto found = std::find_if(rates.rbegin(), rates.rend(), [&](const Rate& rate) {
-    return std::ranges::count(rate.regions, region) > 0;
+    return std::ranges::contains(rate.regions, region);
   });
   return found == rates.rend() ? nullptr : &*found;
 }

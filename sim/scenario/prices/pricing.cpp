@@ -136,7 +136,7 @@ class HostPricer {
     own.is_library = service.model->answers() && !is_name_server;
     for (const ServiceSettings& each : scenario_.services) {
       const bool routes = routes_shards(*each.model);
-      if (routes ? std::ranges::count(each.upstreams | std::views::take(1), position) > 0
+      if (routes ? std::ranges::contains(each.upstreams | std::views::take(1), position)
                  : &each == &service)
         own.data_size = std::max(own.data_size, size_parameter(each, "data_size").value_or(0));
     }

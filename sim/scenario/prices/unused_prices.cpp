@@ -106,7 +106,7 @@ class UnusedPrices {
     for (const std::string& region : own_.regions) {
       const std::string sender = region.substr(0, region.find('>'));
       if (scenario_.pricing->list.regions.contains(sender)) continue;
-      if (std::ranges::count(scenario_.topology.regions, sender) > 0) continue;
+      if (std::ranges::contains(scenario_.topology.regions, sender)) continue;
       return note("*/" + region, "the scenario has no such region");
     }
   }

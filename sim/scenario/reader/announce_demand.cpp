@@ -163,7 +163,7 @@ void announce_to_all(Scenario& scenario, const WorkloadSettings& workload, std::
     announce_to_all(scenario, workload, site.service, site.demand, told_of_site);
   }
   for (std::uint32_t next = 0; sites.empty() && next < scenario.services.size(); ++next) {
-    if (std::ranges::count(service.upstreams, next) > 0 ||
+    if (std::ranges::contains(service.upstreams, next) ||
         source_of(scenario.services[next]) == position)
       announce_to_all(scenario, workload, next, demand, told);
   }

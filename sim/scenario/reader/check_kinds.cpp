@@ -58,7 +58,7 @@ std::vector<const ServiceSettings*> in_front_of_data(Reading& reading,
       if (next.model->keeps_data() || !at.model->passes_on(at.parameters.get(), way, kind)) {
         continue;
       }
-      if (std::find(met.begin(), met.end(), &next) == met.end()) met.push_back(&next);
+      if (!std::ranges::contains(met, &next)) met.push_back(&next);
     }
   }
   return met;
@@ -83,7 +83,7 @@ void refuse_to_pass_on(Reading& reading, const WorkloadSettings& workload,
 }  // namespace
 
 bool asks_for(const WorkloadSettings& workload, OperationKind kind) {
-  if (workload.type != nullptr) return std::ranges::count(workload.type->traits.kinds, kind) > 0;
+  if (workload.type != nullptr) return std::ranges::contains(workload.type->traits.kinds, kind);
   const auto* trace = std::get_if<TraceArrivals>(&workload.arrivals);
   const auto is_one = [kind](const auto& entry) { return entry.has_kind && entry.kind == kind; };
   return in_mix(workload, kind) ||

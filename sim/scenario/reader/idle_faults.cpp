@@ -100,7 +100,7 @@ class IdleReason {
     const ServiceSettings& service = scenario_.services[position];
     const std::string place = pointer_to(pointer_to("/services", service.name) + "/endpoints",
                                          std::string(name_of(*kind)));
-    return std::ranges::count(service.notes, unused_endpoint_note(place)) == 0;
+    return !std::ranges::contains(service.notes, unused_endpoint_note(place));
   }
 
   const Scenario& scenario_;

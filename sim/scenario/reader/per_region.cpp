@@ -59,7 +59,7 @@ struct RegionalExpansion {
       for (const Json& place : on) {
         const std::string head = as_typed(place).substr(0, as_typed(place).find('/'));
         if (head == region) places.push_back(place);
-        if (std::ranges::count(whole.topology.regions, head) == 0)
+        if (!std::ranges::contains(whole.topology.regions, head))
           refuse(at + "/on", describe(place) + " is no region, zone or listed host (name one)");
       }
       settings.update({{"on", places}, {"per_region", false}});
@@ -263,7 +263,7 @@ bool read_per_region(Reading& reading, const std::string& folder) {
       for (const auto& [entry, origin] : expansion.origins)
         if ((each.pointer + "/").starts_with(entry + "/") && !find_value(file.root(), each.pointer))
           each.pointer.replace(0, entry.size(), origin);
-      if (std::ranges::count(problems, each.pointer, &Problem::pointer) == 0)
+      if (!std::ranges::contains(problems, each.pointer, &Problem::pointer))
         problems.push_back(file.problem(each.pointer, each.message));
     }
     throw BadInput(std::move(problems));

@@ -43,7 +43,7 @@ const RoleWord* role_word(std::string_view word) {
 
 const ServiceSettings* service_named(const Reading& reading, const std::string& name) {
   const auto& regions = reading.scenario.topology.regions;
-  if (std::find(regions.begin(), regions.end(), name) != regions.end()) return nullptr;
+  if (std::ranges::contains(regions, name)) return nullptr;
   const auto& services = reading.scenario.services;
   const auto found =
       std::find_if(services.begin(), services.end(),
@@ -87,7 +87,7 @@ bool names_role(const Reading& reading, const std::string& name) {
   const std::size_t slash = name.rfind('/');
   if (slash == std::string::npos) return service_named(reading, name) != nullptr;
   const auto& zones = reading.scenario.topology.zones;
-  if (std::ranges::count(zones, name, &Zone::name) > 0) return false;
+  if (std::ranges::contains(zones, name, &Zone::name)) return false;
   const std::string word = name.substr(slash + 1);
   if (service_before_slash(reading, name) == nullptr) return role_word(word) != nullptr;
   return word.size() > 1 && std::isalpha(static_cast<unsigned char>(word.front())) != 0;

@@ -146,8 +146,8 @@ class ServiceFaultReader {
     const std::size_t slash = name.find('/');
     const auto named = position_of_service(scenario_, name.substr(0, slash));
     if (named && fault_.kind != "flush" && reading_.is_settled(name.substr(0, slash)) &&
-        std::ranges::count(request_names(scenario_, scenario_.services[*named]),
-                           name.substr(slash + 1)) > 0) {
+        std::ranges::contains(request_names(scenario_, scenario_.services[*named]),
+                              name.substr(slash + 1))) {
       return reading_.problem(
           pointer, fmt::format(R"("{}" is no node (write {{"target": "{}", "endpoint": "{}"}}))",
                                name, name.substr(0, slash), name.substr(slash + 1)));
@@ -164,7 +164,7 @@ class ServiceFaultReader {
       const std::vector<HostId>& all = scenario_.services[*named].hosts;
       const std::vector<HostId> host = reading_.hosts(name, pointer, false);
       for (std::uint32_t i = 0; i < all.size(); ++i) {
-        if (std::ranges::count(host, all[i]) > 0) nodes_.push_back({*named, i});
+        if (std::ranges::contains(host, all[i])) nodes_.push_back({*named, i});
       }
       targets_.push_back({*named, Target::Scope::node, pointer});
     } else {
@@ -202,7 +202,7 @@ class ServiceFaultReader {
 
   std::optional<OperationKind> kind_named(const std::string& name, const ServiceSettings& service) {
     const std::vector<std::string> names = request_names(scenario_, service);
-    if (std::ranges::count(names, name) > 0) return custom_kind(name);
+    if (std::ranges::contains(names, name)) return custom_kind(name);
     reading_.problem(at("endpoint"), fmt::format(R"({} has no endpoint or operation "{}" ({}))",
                                                  service.name, name, reading_.hint(name, names)));
     return std::nullopt;
@@ -212,7 +212,7 @@ class ServiceFaultReader {
     if (!reading_.is_settled(caller.name) || calls_directly(scenario_, caller, target)) return;
     std::string remedy = R"(remove "from")";
     for (const ServiceSettings& other : scenario_.services) {
-      if (std::ranges::count(other.upstreams, target) == 0) continue;
+      if (!std::ranges::contains(other.upstreams, target)) continue;
       remedy += fmt::format(R"(, or write "{}")", other.name);
       break;
     }
@@ -342,7 +342,7 @@ void read_crash_members(Reading& reading, const Located& target, CrashFault& cra
   for (const auto& [name, pointer] : reading.texts(target, "a service, a node or a place")) {
     const auto service = position_of_service(scenario, name);
     const bool all =
-        !service && name == "all" && std::ranges::count(scenario.topology.regions, name) == 0;
+        !service && name == "all" && !std::ranges::contains(scenario.topology.regions, name);
     add_to_description(fault, all ? "all hosts" : name);
     if (service) {
       add_all_nodes(scenario, *service, crash.nodes);

@@ -30,7 +30,7 @@ void Reading::note_old_pointer(const Located& object, const std::string& key,
                                const std::string& pointer) {
   const std::string present = upgraded_name(key);
   if (present == key || std::ranges::count(pointer, '/') != 3 ||
-      std::ranges::count(known_pointers(), pointer) > 0)
+      std::ranges::contains(known_pointers(), pointer))
     return;
   if (object.value->contains(present)) {
     problem_at_key(object.pointer, key, "means " + present + ", which is also set (remove one)");

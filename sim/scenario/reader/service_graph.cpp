@@ -96,7 +96,7 @@ std::vector<std::uint32_t> stores_behind_endpoints(std::span<const ServiceSettin
   }
   std::vector<std::uint32_t> found;
   std::ranges::copy_if(stores, std::back_inserter(found), [&](std::uint32_t store) {
-    return std::ranges::count(checks_of(services[store]), check) > 0;
+    return std::ranges::contains(checks_of(services[store]), check);
   });
   return found.empty() ? std::vector(stores.begin(), stores.end()) : found;
 }
@@ -113,7 +113,7 @@ std::vector<std::uint32_t> checked_services(const Scenario& scenario, const std:
   const auto from = service_meant(scenario, subject);
   std::vector<std::uint32_t> found;
   for (std::uint32_t i = 0; from && i < scenario.services.size(); ++i) {
-    if (std::ranges::count(scenario.services[i].checkers, check, &Checker::name) == 0) continue;
+    if (!std::ranges::contains(scenario.services[i].checkers, check, &Checker::name)) continue;
     if (scenario.services[i].name == subject) return {i};
     if (reaches(scenario.services, *from, i)) found.push_back(i);
   }

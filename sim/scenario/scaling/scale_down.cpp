@@ -174,7 +174,7 @@ class Shrinker {
     bool divisible = false;
     for (std::size_t i = 0; i < full_.services.size(); ++i) {
       const auto& upstreams = full_.services[i].upstreams;
-      if (std::ranges::count(upstreams, position) == 0) continue;
+      if (!std::ranges::contains(upstreams, position)) continue;
       if (!declared_[i].shards || upstreams.front() != position) return false;
       divisible = true;
     }

@@ -180,7 +180,7 @@ NamedMetric parse_metric(const std::string& text, const Scenario& scenario,
                                                                : grouped_metrics());
   }
   if (found.size() > 1) throw BadValue(ambiguity_of(found));
-  if (!scenario.pricing && std::ranges::count(cost_metrics(), found.front().metric) > 0)
+  if (!scenario.pricing && std::ranges::contains(cost_metrics(), found.front().metric))
     throw BadValue(
         fmt::format("the scenario has no prices (add --set /prices={})", built_in_prices));
   found.front().text = trimmed(text);

@@ -106,14 +106,13 @@ bool read_resilience_expectation(Reading& reading, const Located& at) {
   ObjectReader object(reading, at);
   object.take("metric");
   const auto metric = (*at.value)["metric"].get<std::string>();
-  const bool known = std::ranges::count(resilience_metrics(), metric) > 0;
+  const bool known = std::ranges::contains(resilience_metrics(), metric);
   if (!known) {
     reading.note_spelling(object.at("metric"), metric, resilience_metrics());
-    const std::string meant =
-        metric.find('.') == std::string::npos ? "resilience." + metric : metric;
+    const std::string meant = !metric.contains('.') ? "resilience." + metric : metric;
     reading.problem(object.at("metric"),
                     fmt::format("unknown metric {} ({})", describe(metric),
-                                std::ranges::count(resilience_metrics(), meant) > 0
+                                std::ranges::contains(resilience_metrics(), meant)
                                     ? fmt::format("did you mean \"{}\"?", meant)
                                     : reading.hint(meant, resilience_metrics())));
   }

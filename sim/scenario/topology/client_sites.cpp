@@ -36,7 +36,7 @@ struct ClientPlace {
 std::vector<std::uint32_t> zones_named(Reading& reading, const std::string& name,
                                        const std::string& pointer) {
   const Topology& topology = reading.scenario.topology;
-  if (name.find('/') == std::string::npos) {
+  if (!name.contains('/')) {
     const auto region = reading.region(name, pointer);
     return region ? topology.zones_of(topology.regions[*region]) : std::vector<std::uint32_t>();
   }

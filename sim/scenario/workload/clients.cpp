@@ -165,7 +165,7 @@ void Clients::add_streams(StreamDigests& digests) const {
 
 void Clients::schedule_crash(const std::vector<HostId>& hosts, Time from, Time to) {
   for (std::size_t site = 0; site < clients_.size() && from < to; ++site) {
-    if (std::ranges::count(hosts, clients_[site]->endpoint.host()) == 0) continue;
+    if (!std::ranges::contains(hosts, clients_[site]->endpoint.host())) continue;
     world_.queue.at(from, on_crash, this, site);
     if (to != never) world_.queue.at(to, on_restart, this, site);
   }

@@ -110,8 +110,8 @@ std::optional<std::string> check_changed_mix(const WorkloadSettings& workload,
     }
   }
   for (const auto& endpoint : changed.endpoints) {
-    if (std::ranges::count(workload.endpoints, endpoint.kind,
-                           &WorkloadSettings::EndpointWeight::kind) == 0) {
+    if (!std::ranges::contains(workload.endpoints, endpoint.kind,
+                               &WorkloadSettings::EndpointWeight::kind)) {
       added.push_back(endpoint.kind);
     }
   }
@@ -153,7 +153,7 @@ std::optional<std::string> adopt_change(WorkloadSettings& workload, std::string_
     if (closed) return adopt_load(workload, true);
     return R"(the sessions of an open loop do not set its load (change the rate in "arrivals"))";
   }
-  if (std::ranges::count(of_calls, key) > 0) return std::nullopt;
+  if (std::ranges::contains(of_calls, key)) return std::nullopt;
   if (workload.type == nullptr) {
     const WorkloadSettings& changed = *workload.later.back().settings;
     if (key == "mix") return check_changed_mix(workload, changed);

@@ -75,7 +75,7 @@ class RowSample {
 
  private:
   bool is_numeric(std::size_t column) const {
-    if (std::ranges::count(layout_.columns, std::optional(column)) > 0) return false;
+    if (std::ranges::contains(layout_.columns, std::optional(column))) return false;
     if (table_.is_transcript() && table_.column("value")) return table_.column("value") == column;
     std::size_t measured = 0;
     std::size_t other = 0;

@@ -42,7 +42,7 @@ class HeadingWords {
              return first == "per" && is_one_of(second, units);
            }) != words_.end();
   }
-  bool contains(std::string_view text) const { return text_.find(text) != std::string::npos; }
+  bool contains(std::string_view text) const { return text_.contains(text); }
   bool ends_with(std::string_view text) const {
     return std::string_view(text_).substr(0, text_.find('}')).ends_with(text);
   }

@@ -159,7 +159,7 @@ std::vector<Key> OperationGenerator::draw_more_keys(Key first) {
     const Key key = draws < most_draws
                         ? keys_.choose_beside(streams_.keys, first)
                         : all.first + (first - all.first + static_cast<Key>(draws)) % all.count;
-    if (std::find(keys.begin(), keys.end(), key) == keys.end()) keys.push_back(key);
+    if (!std::ranges::contains(keys, key)) keys.push_back(key);
   }
   keys.erase(keys.begin());
   return keys;

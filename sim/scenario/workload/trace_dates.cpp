@@ -19,7 +19,7 @@ DateOrder order_shown_by(std::string_view text) {
 
 /// The order of a format such as "dd/mm/yyyy hh:mm".
 DateOrder order_stated_by(const std::string& format) {
-  if (format.find("yy") == std::string::npos) return DateOrder::unknown;
+  if (!format.contains("yy")) return DateOrder::unknown;
   if (format.starts_with('d')) return DateOrder::day_first;
   return format.starts_with('m') ? DateOrder::month_first : DateOrder::unknown;
 }

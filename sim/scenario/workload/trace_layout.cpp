@@ -29,7 +29,7 @@ constexpr std::array<std::string_view, 9> rare_time_headings{
 
 bool is_time_heading(std::string_view heading) {
   const std::string name = split_heading(heading, Unit::duration).name;
-  return std::ranges::count(usual_headings(TraceFormat::time), name) > 0;
+  return std::ranges::contains(usual_headings(TraceFormat::time), name);
 }
 
 std::optional<std::size_t> usual_column(const CsvTable& table, std::size_t role) {
@@ -91,7 +91,7 @@ std::vector<std::string> column_notes(const CsvTable& table, const TraceFormat& 
   if (!taken.empty()) notes.push_back(fmt::format("took {}", fmt::join(taken, ", ")));
   std::vector<std::string> ignored;
   for (std::size_t i = 0; i < header.size(); ++i) {
-    if (std::ranges::count(layout.columns, std::optional(i)) > 0 || layout.metric_column == i) {
+    if (std::ranges::contains(layout.columns, std::optional(i)) || layout.metric_column == i) {
       continue;
     }
     ignored.push_back(header[i].text.empty() ? "unnamed" : shown_text(header[i].text));
@@ -126,7 +126,7 @@ std::optional<std::size_t> named_column(const CsvTable& table, const TraceFormat
 
 bool TraceLayout::is_rare_time_heading(std::string_view heading) {
   const std::string name = in_lower_case(heading);
-  return std::ranges::count(rare_time_headings, name) > 0 || name.starts_with("@timestamp per ") ||
+  return std::ranges::contains(rare_time_headings, name) || name.starts_with("@timestamp per ") ||
          name.starts_with("bin(");
 }
 
@@ -153,7 +153,7 @@ TraceLayout::TraceLayout(const CsvTable& table, const TraceFormat& format)
     if (format.columns[role]) continue;
     auto column = usual_column(table, role);
     if (!column && role == TraceFormat::key && tool == Tool::jmeter) column = table.column("label");
-    if (std::ranges::count(columns, column) == 0) columns[role] = column;
+    if (!std::ranges::contains(columns, column)) columns[role] = column;
   }
   const auto time = columns[TraceFormat::time];
   if (!time) {

@@ -132,7 +132,7 @@ void TraceRoutes::add_unmatched(const CsvRow& row, std::optional<OperationKind> 
   constexpr std::size_t max_groups = 1000;
   if (name_columns_.empty() || std::ranges::none_of(format_.served, is_custom)) return;
   if (!kind) ++left_to_mix_;
-  if (!kind || std::ranges::count(format_.served, *kind) > 0) return;
+  if (!kind || std::ranges::contains(format_.served, *kind)) return;
   const CsvCell& cell = cell_at(row, name_columns_.back());
   if (unserved_.empty()) first_unserved_ = cell;
   const std::string_view path = path_in(cell.text);

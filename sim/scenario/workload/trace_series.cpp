@@ -233,7 +233,7 @@ class SeriesReader {
     }
     std::vector<std::size_t> ignored;
     for (std::size_t i = 0; i < table_.header().size(); ++i) {
-      if (i != time_column_ && std::ranges::count(load_.columns, i) == 0) ignored.push_back(i);
+      if (i != time_column_ && !std::ranges::contains(load_.columns, i)) ignored.push_back(i);
     }
     if (!ignored.empty()) notes.push_back("ignored " + shown_headings(table_, ignored));
   }

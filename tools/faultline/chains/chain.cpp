@@ -82,7 +82,7 @@ bool may_follow(const Chain& chain, const Part& next) {
     return is_aside || last == "application";
   if (last == "broker" && next["consumes"].is_string())
     return next["consumes"] == std::string(chain.back().part.model->name());
-  return std::ranges::count(catalogue()["roles"][last]["precedes"], Json(next.role)) > 0;
+  return std::ranges::contains(catalogue()["roles"][last]["precedes"], Json(next.role));
 }
 
 Part end_of_chain() { return {"", "end", nullptr, {}}; }
@@ -150,7 +150,7 @@ void name_services(Chain& chain) {
   for (auto link = chain.begin(); link != chain.end(); ++link) {
     const std::string stem = link->part.role == "store" ? "db" : link->service;
     link->service = stem;
-    for (int n = 2; std::ranges::count(chain.begin(), link, link->service, &Link::service) > 0; ++n)
+    for (int n = 2; std::ranges::contains(chain.begin(), link, link->service, &Link::service); ++n)
       link->service = stem + std::to_string(n);
   }
 }

@@ -111,7 +111,7 @@ std::vector<std::string> part_names() {
     for (const Json& alias : member_at(entry, {"aliases"})) all.push_back(alias);
   }
   for (const std::string& name : starter_names()) {
-    if (std::ranges::count(all, name) == 0) all.push_back(name);
+    if (!std::ranges::contains(all, name)) all.push_back(name);
   }
   std::erase_if(all, [](const std::string& name) {
     const auto part = find_part(name);

@@ -146,7 +146,7 @@ Json wired(const Chain& chain, Json services) {
 Json service_of(const Link& link, const std::vector<std::string>& regions) {
   Json service = link.part["service"];
   const std::string kind = string_at(service, {service.contains("preset") ? "preset" : "model"});
-  if (link.part.role == "store" && std::ranges::count(store_names(registry()), kind) > 0) {
+  if (link.part.role == "store" && std::ranges::contains(store_names(registry()), kind)) {
     const std::string name = kind + (link.configuration.empty() ? "" : ":") + link.configuration;
     Json store = named_store(name, {regions, {}}, registry())["services"]["db"];
     // Every region has its own replicas of a ring, so the catalogue's nodes are those of one.

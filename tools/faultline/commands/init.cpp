@@ -93,7 +93,7 @@ void write_model_starter(const std::filesystem::path& path) {
   const std::string name = path.stem();
   if (name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_") != name.npos || name[0] < 'a')
     refuse(path, "cannot name a model (use a lower-case letter, then such letters, digits and _)");
-  if (std::ranges::count(starter_names(), name) > 0)
+  if (std::ranges::contains(starter_names(), name))
     refuse(path, fmt::format("\"{0}\" is built in (choose another name, such as my_{0})", name));
   const bool is_cpp = path.extension() == ".cpp";
   const std::filesystem::path folder = path.parent_path();
@@ -162,7 +162,7 @@ int init_command(const InitOptions& options) {
   const bool is_example =
       !has_options && options.name.find_first_of(":+/") == std::string::npos &&
       (!what_if::find_part(options.name) ||
-       std::ranges::count(starter_names(), what_if::store_meant(options.name)) > 0);
+       std::ranges::contains(starter_names(), what_if::store_meant(options.name)));
   if (!is_example) {
     const Document document = scenario_named(options.name, options.overrides, options.seed);
     if (!is_printed) provide_inputs(document, options.name, path);

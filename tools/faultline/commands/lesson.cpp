@@ -76,9 +76,8 @@ bool is_question(const std::string& text) {
   const std::size_t extension = std::filesystem::path(text).extension().string().size();
   const bool is_file = (extension > 1 && extension <= std::string_view(".jsonc").size()) ||
                        std::filesystem::exists(text + ".json", error);
-  return !is_file && first.find_first_of(":+=/") == std::string::npos &&
-         text.find(" -") == std::string::npos && !what_if::find_part(head) &&
-         !find_other_store(head) && !word_meant(head, starter_names());
+  return !is_file && first.find_first_of(":+=/") == std::string::npos && !text.contains(" -") &&
+         !what_if::find_part(head) && !find_other_store(head) && !word_meant(head, starter_names());
 }
 
 /// The presets that a question names in one or two words, each with its role in a chain.

@@ -132,11 +132,11 @@ void print_parameters(const ParameterList& parameters, const std::vector<std::st
                     {"Connections", &connection_parameters()},
                     {"Storage engine", &storage_parameters()}};
   for (const ParameterInfo& info : parameters.info()) {
-    if (std::ranges::count(first, info.name) > 0) continue;
+    if (std::ranges::contains(first, info.name)) continue;
     // Models include shared tables under prefixes, so a parameter is known by its description.
     const auto group = std::find_if(std::rbegin(groups), std::rend(groups), [&](const Group& each) {
       return each.shared == nullptr ||
-             std::ranges::count(each.shared->info(), info.sentence, &ParameterInfo::sentence) > 0;
+             std::ranges::contains(each.shared->info(), info.sentence, &ParameterInfo::sentence);
     });
     group->entries += parameter_entry(info);
   }
@@ -202,7 +202,7 @@ std::vector<std::string> documented_names() {
 
 int models_command(const std::string& word) {
   const auto is_documented = [](const std::string& each) {
-    return std::ranges::count(documented_names(), each) > 0;
+    return std::ranges::contains(documented_names(), each);
   };
   std::string name = is_documented(word) ? word : what_if::store_meant(word);
   if (const auto part = what_if::find_part(name); part && !is_documented(name))

@@ -219,8 +219,7 @@ std::vector<findings::StudiedCondition> try_conditions(
     if (entry.contains("shows_capacity")) return findings::are_different_products(runs);
     return findings::any_run(runs, [&](const summary::Summary& run) {
       return std::ranges::any_of(run.services, [&](const summary::Service& each) {
-        return std::ranges::count(member_at(entry, {"not_for"}), Json(each.preset.value_or(""))) >
-               0;
+        return std::ranges::contains(member_at(entry, {"not_for"}), Json(each.preset.value_or("")));
       });
     });
   };

@@ -53,7 +53,7 @@ std::string table_text(const findings::Table& table) {
   drawn.add_column(is_title_apart ? "" : table.title, has_numbers ? Align::right : Align::left);
   for (const std::string& each : table.columns)
     drawn.add_column(each,
-                     std::ranges::count(table.text_columns, each) > 0 ? Align::left : Align::right);
+                     std::ranges::contains(table.text_columns, each) ? Align::left : Align::right);
   for (const findings::Row& row : table.rows) {
     summary::Names texts{(row.cells.empty() || row.is_heading ? "" : "  ") + row.title};
     for (const findings::Cell& cell : row.cells) texts.push_back(cell.text);

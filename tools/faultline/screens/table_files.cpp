@@ -26,8 +26,7 @@ std::string markdown_text(const std::string& text) {
   for (const char each : text) {
     const bool is_in_word = each == '_' && !plain.empty() &&
                             std::isalnum(static_cast<unsigned char>(plain.back())) != 0;
-    if (std::string_view("\\`*_[]<>|&~$").find(each) != std::string_view::npos && !is_in_word)
-      plain += '\\';
+    if (std::string_view("\\`*_[]<>|&~$").contains(each) && !is_in_word) plain += '\\';
     plain += each;
   }
   return plain;

@@ -36,8 +36,8 @@ std::string with_service_name(const Json& scenario, const std::string& target) {
 }
 
 bool names_site(const Topology& topology, const std::string& name) {
-  return std::ranges::count(topology.regions, name) > 0 ||
-         std::ranges::count(topology.zones, name, &Zone::name) > 0;
+  return std::ranges::contains(topology.regions, name) ||
+         std::ranges::contains(topology.zones, name, &Zone::name);
 }
 
 /// Whether clients have to leave the `lost` sites, and have another site to go to. Clients of a
@@ -46,8 +46,8 @@ bool moves_clients(const Scenario& scenario, const Targets& lost) {
   const Topology& topology = scenario.topology;
   const auto is_lost = [&](const auto& site) {
     const Host& host = topology.hosts[index_of(scenario.client_hosts[site.first])];
-    return std::ranges::count(lost, topology.regions[host.region]) > 0 ||
-           std::ranges::count(lost, topology.zones[host.zone].name) > 0;
+    return std::ranges::contains(lost, topology.regions[host.region]) ||
+           std::ranges::contains(lost, topology.zones[host.zone].name);
   };
   bool moves = false;
   for (std::size_t i = 0; i < scenario.workloads.size(); ++i) {
@@ -73,7 +73,7 @@ class IncidentReader {
       if (word.find_first_of("/@") != std::string::npos ||
           written_["services"].contains(word.substr(0, word.find('.'))) ||
           position_of_service(scenario_, word) ||
-          std::ranges::count(scenario_.topology.regions, word) > 0) {
+          std::ranges::contains(scenario_.topology.regions, word)) {
         found.push_back(with_service_name(written_, word));
         continue;
       }
@@ -124,7 +124,7 @@ class IncidentReader {
   Incident partition(const std::string& value) {
     const std::size_t slash = value.find('/');
     const std::string kind = value.substr(slash + 1);
-    if (std::ranges::count(partition_kinds, kind) > 0) {
+    if (std::ranges::contains(partition_kinds, kind)) {
       return partition_of(
           service(slash == std::string::npos ? main_service(written_, "{}/" + kind)
                                              : with_service_name(written_, value.substr(0, slash))),
@@ -201,7 +201,7 @@ class IncidentReader {
         kinds.emplace("no-majority", each.fault);
       } else if (groups[0].size() == 1) {
         kinds.emplace("minority", each.fault);
-        if (leader && is_site && (std::ranges::count(site->nodes, *leader) > 0) == (margin > 0))
+        if (leader && is_site && std::ranges::contains(site->nodes, *leader) == (margin > 0))
           kinds.emplace("follower-minority", each.fault);
       }
     }

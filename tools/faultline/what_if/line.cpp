@@ -84,7 +84,7 @@ bool lacks_shards(const Line& line) {
 /// Two balancers or two caches that take each other's place are one service of the comparison.
 void name_substitutes_alike(Chain& chain, const std::vector<std::string>& compared) {
   const auto has = [](const Chain& some, const std::string& service) {
-    return std::ranges::count(some, service, &Link::service) > 0;
+    return std::ranges::contains(some, service, &Link::service);
   };
   const Chain own = chain;
   for (const std::string& word : compared) {
@@ -141,7 +141,7 @@ std::vector<std::string> sides_of(const std::vector<std::string>& words) {
   }
   const auto all = [&](const auto& holds) { return std::ranges::all_of(parts, holds); };
   const auto is_database = [stores = store_names(registry())](const Part& each) {
-    return std::ranges::count(stores, each.name) > 0;
+    return std::ranges::contains(stores, each.name);
   };
   if (all([&](const Part& each) { return each.name == parts[0].name; }) || all(is_database) ||
       all([](const Part& each) { return each.role == "broker"; }) ||
@@ -189,7 +189,7 @@ const Edit* Line::find(const std::string& edit) const {
   return found == edits.end() ? nullptr : &*found;
 }
 
-bool Line::has(Layer layer) const { return std::ranges::count(edits, layer, &Edit::layer) > 0; }
+bool Line::has(Layer layer) const { return std::ranges::contains(edits, layer, &Edit::layer); }
 
 Line parse_line(const std::string& word, const std::vector<std::string>& overrides,
                 const std::vector<std::string>& compared) {

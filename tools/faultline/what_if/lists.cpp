@@ -15,7 +15,7 @@ namespace {
 /// Replaces each space for which `separates(before, next)` holds. `next` is the word after it.
 template <class Test>
 std::string with_spaces_replaced(std::string text, Test separates) {
-  if (text.find(',') != std::string::npos) return text;
+  if (text.contains(',')) return text;
   for (std::size_t at = 1; at + 1 < text.size(); ++at) {
     if (text[at] != ' ' || text[at - 1] == ' ' || text[at - 1] == '+') continue;
     const std::string before = text.substr(0, at);
@@ -43,8 +43,7 @@ std::string with_commas(const std::string& list, const Json& scenario) {
   for (const Json& named :
        {member_at(scenario, {"services"}), member_at(scenario, {"topology", "regions"})}) {
     for (const auto& each : named.items()) {
-      if (each.key().find(' ') != std::string::npos && list.find(each.key()) != std::string::npos)
-        return list;
+      if (each.key().contains(' ') && list.contains(each.key())) return list;
     }
   }
   return with_spaces_replaced(list, [](const std::string&, const std::string&) { return true; });
@@ -56,9 +55,8 @@ std::string with_commas_in_name(const std::string& word) {
   return with_spaces_replaced(word, [](const std::string& before, const std::string& next) {
     const std::string link = before.substr(before.rfind('+') + 1);
     const auto part = find_part(link.substr(0, link.find(':')));
-    return link.find(':') != std::string::npos &&
-           (next.find('=') != std::string::npos || (part && part->setting_for(next)) ||
-            link.substr(0, link.rfind('=')).ends_with("regions"));
+    return link.contains(':') && (next.contains('=') || (part && part->setting_for(next)) ||
+                                  link.substr(0, link.rfind('=')).ends_with("regions"));
   });
 }
 

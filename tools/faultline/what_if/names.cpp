@@ -99,7 +99,7 @@ double likeness(const std::string& word, const std::string& candidate) {
   const std::string other = " " + in_lower_case(candidate) + " ";
   double shared = 0;
   for (std::size_t i = 0; i + 1 < one.size(); ++i)
-    shared += other.find(one.substr(i, 2)) != std::string::npos ? 1 : 0;
+    shared += other.contains(one.substr(i, 2)) ? 1 : 0;
   return shared / static_cast<double>(one.size() + other.size()) +
          (nearest(word, std::span(&candidate, 1)) ? 1 : 0);
 }
@@ -132,7 +132,7 @@ Matches matches_of(const Json& scenario, const std::string& name, const std::str
   Matches found;
   const auto search = [&](const std::string& prefix, const std::string& object, const Keys& keys) {
     for (const auto& [key, path] : keys) {
-      found.known.push_back(name.find('.') == std::string::npos ? key : prefix + key);
+      found.known.push_back(!name.contains('.') ? key : prefix + key);
       if (!same_word(name, key) && !same_word(name, prefix + key)) continue;
       found.names.push_back(prefix + key);
       found.pointer = fmt::format("{}/{}", object, path);
@@ -151,7 +151,7 @@ Matches matches_of(const Json& scenario, const std::string& name, const std::str
         (name != "work" || service.contains(Json::json_pointer("/endpoints/get/0/work"))))
       keys.emplace("work", "work");
     const Part part = part_of(service).value_or(Part());
-    if (std::ranges::count(part["yields"], Json(name)) > 0) {
+    if (std::ranges::contains(part["yields"], Json(name))) {
       yielding.push_back(owner);
       continue;
     }
@@ -164,7 +164,7 @@ Matches matches_of(const Json& scenario, const std::string& name, const std::str
   }
   for (const std::string& owner : {subject, preferred.size() == 1 ? preferred[0] : ""}) {
     const std::string own = fmt::format("{}.{}", owner, name);
-    if (found.names.size() > 1 && std::ranges::count(found.names, own) > 0)
+    if (found.names.size() > 1 && std::ranges::contains(found.names, own))
       found = matches_of(scenario, own);
   }
   for (const auto& workload : member_at(scenario, {"workloads"}).items())
@@ -232,7 +232,7 @@ std::string store_meant(const std::string& word) {
   const auto other = find_other_store(name);
   if (!other) {
     const auto part = find_part(name);
-    const bool has_example = part && std::ranges::count(starter_names(), part->name) > 0;
+    const bool has_example = part && std::ranges::contains(starter_names(), part->name);
     return has_example ? part->name + word.substr(name.size()) : word;
   }
   if (other->alias_of.empty()) refuse(name, other->message);
@@ -257,7 +257,7 @@ std::vector<std::string> regions_named(const std::string& text) {
   std::vector<std::string> regions;
   std::istringstream names(text);
   for (std::string name; std::getline(names, name, ','); regions.push_back(name)) {
-    if (std::ranges::count(regions, name) > 0)
+    if (std::ranges::contains(regions, name))
       refuse("--regions " + text, "names a region twice (use --nodes for more nodes)");
   }
   return regions;

@@ -45,7 +45,7 @@ Document open_file(const Line& line) {
 Document open_example(const Line& line) {
   const auto name = word_meant(line.name, starter_names());
   if (!name) {
-    if (line.name.find(':') != std::string::npos) unknown_words().push_back(line.name);
+    if (line.name.contains(':')) unknown_words().push_back(line.name);
     refuse(line.word, fmt::format("no such file, preset, model or design ({})",
                                   nearest_three(line.name, starter_names())));
   }

@@ -143,7 +143,7 @@ double Question::longest_timer(const Scenario& calm) const {
     const std::string target =
         service_meant(document_.root(), each.value.substr(0, each.value.find_first_of("/@+:")));
     const auto link = std::ranges::find(line_.parts, target, &Link::service);
-    return link != line_.parts.end() && each.value.find(',') == std::string::npos &&
+    return link != line_.parts.end() && !each.value.contains(',') &&
            !link->part.model->keeps_data() && !link->part.model->consumes();
   };
   // A fault of a chain's stateless parts only has to outlast health checks, by about 10 s, and
@@ -332,7 +332,7 @@ void Question::add_incident(Edit& option, const Scenario& calm) {
   const bool ends = lasts || given_length;
   for (const Edit& other : line_.edits) {
     if (changes_load && ends && other.name == "change" && other.value.starts_with("load=") &&
-        other.value.find('+') == std::string::npos)
+        !other.value.contains('+'))
       throw BadValue(
           fmt::format("a spike ends at the initial load, which would undo {} (end the spike with "
                       "another --change)",
@@ -460,7 +460,7 @@ void Question::finish(double timer, const std::optional<std::uint64_t>& seed) {
     const std::string target = each.value.substr(0, each.value.find_first_of("@+:"));
     return each.name.ends_with("hosts") ||
            (each.layer == Layer::incident && (list_position(target.substr(target.rfind('/') + 1)) ||
-                                              target.find("partitions=") != std::string::npos));
+                                              target.contains("partitions=")));
   };
   if (!is_resumed_ && !is(Line::Source::file) && std::ranges::any_of(line_.edits, stops_nodes) &&
       std::ranges::none_of(line_.edits, needs_one_group))
@@ -473,8 +473,8 @@ void Question::finish(double timer, const std::optional<std::uint64_t>& seed) {
   for (const Edit& each : line_.edits) {
     const std::string text = each.name + "=" + each.value;
     if (each.layer == Layer::setting && !text.starts_with('/') &&
-        !(each.is_in_name && is(Line::Source::chain)) &&
-        std::ranges::count(setup, text) + std::ranges::count(setup, label_of(text)) == 0)
+        !(each.is_in_name && is(Line::Source::chain)) && !std::ranges::contains(setup, text) &&
+        !std::ranges::contains(setup, label_of(text)))
       assumptions_.push_back(text);
   }
   faults_ = fault_phrases(calm);
@@ -567,7 +567,7 @@ Scenario Question::read() const {
         if ((problem.pointer + "/").starts_with(pointer + "/"))
           located = {option, 0, 0, "", fmt::format("in {}: {}", line_.word, problem.message)};
       }
-      if (std::ranges::count(problems, located) == 0) problems.push_back(located);
+      if (!std::ranges::contains(problems, located)) problems.push_back(located);
     }
     throw BadInput(std::move(problems));
   }

@@ -55,7 +55,7 @@ Variant condition_named(const std::string& text) {
   for (std::size_t from = 0; from < text.size();) {
     const std::size_t to = std::min(text.find_first_of(", ", from + 1), text.size());
     const std::string piece = text.substr(from, to - from);
-    if (piece.find('=') != std::string::npos)
+    if (piece.contains('='))
       edits.push_back(piece.substr(piece.find_first_not_of(", ")));
     else if (!edits.empty())
       edits.back() += piece;
@@ -184,7 +184,7 @@ Study study_of(const std::vector<std::string>& words, const Edits& shared,
     }
   }
   if (std::ranges::none_of(study.conditions, &Variant::is_plain)) {
-    const bool is_taken = std::ranges::count(study.conditions, "normal", &Variant::name) > 0;
+    const bool is_taken = std::ranges::contains(study.conditions, "normal", &Variant::name);
     study.conditions.insert(
         study.conditions.begin(),
         {is_taken || std::ranges::any_of(shared, is_incident) ? "as given" : "normal"});

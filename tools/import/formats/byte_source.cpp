@@ -20,7 +20,7 @@ bool ByteSource::skip_space() {
   for (; !at_end(); advance()) {
     if (ahead_.front() == '\0') {
       end_token();  // the hole is as large as the file was
-    } else if (skipped.find(ahead_.front()) == std::string_view::npos) {
+    } else if (!skipped.contains(ahead_.front())) {
       break;
     }
   }

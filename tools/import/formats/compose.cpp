@@ -72,10 +72,9 @@ class ComposeProject {
     const Dotenv& variables = variables_.at(profiles.file);
     std::string active = variables.expand(",${COMPOSE_PROFILES:-},").text;
     std::erase(active, ' ');
-    return active.find(",*,") != std::string::npos ||
+    return active.contains(",*,") ||
            std::ranges::any_of(profiles.items(), [&](const YamlNode& profile) {
-             return active.find("," + variables.expand(profile.text()).text + ",") !=
-                    std::string::npos;
+             return active.contains("," + variables.expand(profile.text()).text + ",");
            });
   }
 

@@ -43,7 +43,7 @@ bool is_deployment_file(const std::string& name, const std::string& head) {
   std::ignore = decode_text(text);  // The head may end within a character.
   text.insert(0, "\n");
   const auto has = [&](std::initializer_list<std::string_view> parts) {
-    return std::ranges::any_of(parts, [&](auto part) { return text.find(part) != text.npos; });
+    return std::ranges::any_of(parts, [&](auto part) { return text.contains(part); });
   };
   if (has({"\napiVersion:", "\nkind:", "\nservices:", "\nversion:", "\n---\n", "\n---\r"})) {
     return true;

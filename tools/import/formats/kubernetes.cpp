@@ -37,7 +37,7 @@ const YamlNode& main_container(const KubernetesObject& workload) {
   const YamlNode& pod = workload.pod();
   const auto rank = [&](const YamlNode& container) {
     const std::string& name = container["name"].text();
-    const auto has = [&](const char* part) { return name.find(part) != std::string::npos; };
+    const auto has = [&](const char* part) { return name.contains(part); };
     const auto sidecars = {"proxy", "sidecar", "envoy",     "exporter", "agent",
                            "otel",  "daprd",   "collector", "fluent",   "filebeat"};
     const auto names_service = [](const YamlNode& variable) {
@@ -203,7 +203,7 @@ class Manifests {
     }
     if (value.empty())
       value = workload.pod()["metadata"]["annotations"]["resource.opentelemetry.io/" + key].text();
-    return value.size() <= max_kubernetes_name && value.find('$') == std::string::npos ? value : "";
+    return value.size() <= max_kubernetes_name && !value.contains('$') ? value : "";
   }
 
   void add_aliases(const KubernetesObject& workload, const YamlNode& container,

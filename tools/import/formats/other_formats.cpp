@@ -12,7 +12,7 @@ constexpr std::string_view console_advice =
 }  // namespace
 
 std::string_view advice_on_bytes(std::string_view head) {
-  const auto has = [&](std::string_view part) { return head.find(part) != head.npos; };
+  const auto has = [&](std::string_view part) { return head.contains(part); };
   const auto has_at = [&](std::size_t at, std::string_view part) {
     return head.size() > at && head.substr(at).starts_with(part);
   };
@@ -75,7 +75,7 @@ std::string_view advice_on_span(TapeValue span) {
       (span["annotations"].first()["endpoint"] && !span["localEndpoint"])) {
     return "this is a span of Zipkin v1. Download the traces from /api/v2/traces.";
   }
-  if (span["startTime"].text().find(':') != std::string_view::npos) {
+  if (span["startTime"].text().contains(':')) {
     return "\"startTime\" is a date, not a number of microseconds. Download the traces from "
            "Jaeger's /api/traces, or export them as OTLP JSON.";
   }

@@ -94,7 +94,7 @@ void add_attributes(TapeValue all, std::vector<Attribute>& attributes) {
 }
 
 void add_if_absent(std::string_view key, TapeValue value, std::vector<Attribute>& attributes) {
-  if (!value.text().empty() && std::ranges::count(attributes, key, &Attribute::first) == 0) {
+  if (!value.text().empty() && !std::ranges::contains(attributes, key, &Attribute::first)) {
     attributes.emplace_back(key, value.text());
   }
 }

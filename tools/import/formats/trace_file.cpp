@@ -60,7 +60,7 @@ class SaxEvents {
     return true;
   }
   bool parse_error(std::size_t, const std::string&, const std::exception& error) {
-    bad_encoding_ = std::string_view(error.what()).find("ill-formed UTF-8") != std::string::npos;
+    bad_encoding_ = std::string_view(error.what()).contains("ill-formed UTF-8");
     return false;
   }
 

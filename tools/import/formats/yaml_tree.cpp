@@ -216,7 +216,7 @@ std::vector<YamlNode> parse_yaml(const DeploymentFile& file) {
     YAML::Parser parser(in);
     while (parser.HandleNextDocument(builder)) continue;
   } catch (const YAML::Exception& error) {
-    const auto has = [&](const char* part) { return text.find(part) != std::string::npos; };
+    const auto has = [&](const char* part) { return text.contains(part); };
     const bool is_template = has("{{") && (has(".Values") || has(".Release") || has("{{-"));
     builder.node_at(error.mark)
         .fail(is_template ? helm_advice

@@ -78,7 +78,7 @@ std::string read_history_text(const std::string& path) {
   if (text.starts_with("\x1f\x8b")) refuse(path, "is compressed (unpack it with gunzip)");
   if (text.starts_with("JEPSEN")) refuse(path, "is Jepsen's binary store (use its history.edn)");
   if (const auto problem = decode_text(text)) refuse(path, *problem);
-  if (text.find('\n') == std::string::npos) std::replace(text.begin(), text.end(), '\r', '\n');
+  if (!text.contains('\n')) std::replace(text.begin(), text.end(), '\r', '\n');
   return text;
 }
 

@@ -69,7 +69,7 @@ std::vector<std::string> models_of_events(const std::string& text) {
   models = object_models_for(history);
   if (models.empty() || models.front() == "register") return {};
   if (models.size() > 1) keep_models_of_reads(history, models);
-  if (std::ranges::count(models, "queue") > 0) models.emplace_back("total-queue");
+  if (std::ranges::contains(models, "queue")) models.emplace_back("total-queue");
   return models;
 }
 
@@ -83,7 +83,7 @@ std::vector<std::string> object_models_for(const History& history) {
   std::vector<std::string> models;
   for (const ObjectKind& kind : object_kinds()) {
     const auto has = [&](OperationKind each) {
-      return std::ranges::count(kind.operations, each) > 0;
+      return std::ranges::contains(kind.operations, each);
     };
     if (contents_of(kind) != Contents::registers && std::ranges::all_of(used, has)) {
       models.emplace_back(kind.name);

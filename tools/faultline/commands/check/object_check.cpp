@@ -37,7 +37,7 @@ void require_known_operations(const History& history, const ObjectKind& kind,
   for (std::size_t id = 0; id < history.operations.size(); ++id) {
     const OperationKind found = history.operations[id].kind;
     if (!accesses_one_object(found)) continue;
-    if (std::ranges::count(kind.operations, found) > 0) continue;
+    if (std::ranges::contains(kind.operations, found)) continue;
     const auto names = collect(kind.operations, [](OperationKind each) { return name_of(each); });
     std::string known = fmt::format("{}", fmt::join(names, ", "));
     const std::vector<std::string> fitting = object_models_for(history);
@@ -70,7 +70,7 @@ void require_an_answer(const History& history, const CheckRequest& request) {
   for (const Operation& each : history.operations) {
     if (!accesses_one_object(each.kind) || (each.outcome != Outcome::ok && !mismatched(each)))
       continue;
-    if (chosen.empty() || std::count(chosen.begin(), chosen.end(), each.workload) > 0) return;
+    if (chosen.empty() || std::ranges::contains(chosen, each.workload)) return;
   }
   refuse_empty(request, "successful operation of a client");
 }

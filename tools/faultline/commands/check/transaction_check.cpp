@@ -76,7 +76,7 @@ std::vector<std::string> strongest_isolation(const IsolationResult& result) {
   std::vector<IsolationLevel> implied;
   for (std::size_t place = isolation_level_count; place-- > 0;) {
     const auto level = static_cast<IsolationLevel>(place);
-    if (std::ranges::count(implied, level) == 0) {
+    if (!std::ranges::contains(implied, level)) {
       if (result[level].verdict != Verdict::valid) continue;
       names.emplace_back(name_of(level));
     }

@@ -29,7 +29,7 @@ findings::Table table_of(const std::vector<PlotLine>& lines, const PlotLine& mai
   findings::Table table{"points", options.cdf.empty() ? options.x_name() : "quantile"};
   const bool share_x = !is_one_of(options.x, {"scenario", "throughput", "since_write"});
   const auto row_titled = [&](const std::string& title) {
-    if (std::ranges::count(table.rows, title, &findings::Row::title) == 0)
+    if (!std::ranges::contains(table.rows, title, &findings::Row::title))
       table.rows.push_back({title});
     return static_cast<std::size_t>(std::ranges::find(table.rows, title, &findings::Row::title) -
                                     table.rows.begin());

@@ -19,7 +19,7 @@ std::vector<std::string> shared_assumptions(const PlotPoints& points) {
   std::vector<std::string> shared = points.all.front().assumptions;
   for (const PlotPoint& point : points.all)
     std::erase_if(
-        shared, [&](const auto& each) { return std::ranges::count(point.assumptions, each) == 0; });
+        shared, [&](const auto& each) { return !std::ranges::contains(point.assumptions, each); });
   shared.insert(shared.begin(), points.caveats.begin(), points.caveats.end());
   return shared;
 }
@@ -57,8 +57,7 @@ void add_parts(Json& parts, const PlotPoints& points, const PlotPoint& point, st
     refuse("--cdf staleness", "needs every operation (lower --load, or raise /exact_operations)");
   const PlotMeasure recorded = as_recorded(point, measure);
   const bool by_column = options.x == "time" && !measure.column.empty() &&
-                         !is_counted_on_arrival(measure.path) &&
-                         measure.path.find('.') == std::string::npos;
+                         !is_counted_on_arrival(measure.path) && !measure.path.contains('.');
   if (options.x == "time" && is_counted_on_arrival(measure.path) &&
       recorded.column != measure.column)
     console().warn(
@@ -108,7 +107,7 @@ Json chart_of(const PlotPoints& points, const PlotOptions& options) {
   Json parts = Json::array();
   std::vector<Json> values;
   for (const PlotPoint& point : points.all) {
-    if (std::ranges::count(values, point.x) == 0) values.push_back(point.x);
+    if (!std::ranges::contains(values, point.x)) values.push_back(point.x);
     for (std::size_t i = 0; i < options.y.size(); ++i) {
       for (const PlotMeasure& measure : measures_of(point.scenario, options.y[i], options))
         add_parts(parts, points, point, i, measure, options_for(measure, options));

@@ -100,7 +100,7 @@ Trend trend_of(const PlotLine& line, const PlotOptions& options) {
   if (options.x == "time")
     return (*line.parts[0])["faults"].empty() && is_white_noise(points) ? Trend::noise
                                                                         : Trend::changes;
-  const bool is_tail = line.path.find(".p99") != std::string::npos || line.path.ends_with(".max");
+  const bool is_tail = line.path.contains(".p99") || line.path.ends_with(".max");
   if (!all([](const auto& each) { return each.value.low <= each.value.high; }))
     return line.relative_change() < (is_tail ? 0.25 : 0.1) && !options.by_member() &&
                    line.path != "cost.monthly" && (*line.parts[0])["trials"] <= 1
@@ -131,7 +131,7 @@ std::string effect_in(const PlotPoint& point, const std::string& pointer, const 
   }
   const std::string setting = fmt::format("services.{}.{}", steps[1], steps[2]);
   for (const findings::Effect& effect : what_if::effects_of(point.scenario)) {
-    if (std::ranges::count(effect.settings, setting) == 0 || effect.answers_faults) continue;
+    if (!std::ranges::contains(effect.settings, setting) || effect.answers_faults) continue;
     if (effect.pool.empty() && value_of(effect.metric) == 0) return effect.otherwise;
     if (effect.pool.empty()) continue;
     std::string noun;
@@ -205,7 +205,7 @@ std::vector<PlotLine> lines_of(const Json& chart, const PlotOptions& options) {
 std::string why_flat(const std::vector<PlotLine>& lines, const PlotPoints& points,
                      const PlotOptions& options) {
   const std::string& path = lines.front().path;
-  const bool is_latency_by_load = options.x_name() == "load" && path.find("latency") != path.npos;
+  const bool is_latency_by_load = options.x_name() == "load" && path.contains("latency");
   std::set<std::string> clauses;
   for (const PlotLine& line : lines) {
     for (const Json* part : line.parts) {
@@ -213,7 +213,7 @@ std::string why_flat(const std::vector<PlotLine>& lines, const PlotPoints& point
       const Json& limits = (*part)["limits"];
       if (!is_latency_by_load) {
         clauses.insert(effect_in(point, points.x_pointer, path));
-      } else if (std::ranges::count(point.assumptions, what_if::no_cpu_time) > 0) {
+      } else if (std::ranges::contains(point.assumptions, what_if::no_cpu_time)) {
         clauses.insert("this assumes that requests take no CPU time (work)");
       } else {
         const bool is_idle = !limits.empty() && number_at(limits[0], {"utilisation"}) < 0.5;

@@ -155,7 +155,7 @@ std::vector<std::string> subjects_shown(const Scenario& scenario, const PlotOpti
     refuse("--show " + options.show,
            scenario.name + " has no replicated store (use --show operations)");
   if (options.of.empty()) return names;
-  if (std::ranges::count(names, options.of) == 0)
+  if (!std::ranges::contains(names, options.of))
     refuse("--of " + options.of, fmt::format("has nothing of this kind to show ({})",
                                              what_if::nearest_three(options.of, names)));
   return {options.of};

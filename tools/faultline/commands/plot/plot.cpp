@@ -102,10 +102,10 @@ void check_show(const PlotOptions& options, const PlotPoints& points) {
 
 void check_scenario(const PlotPoint& point, const PlotOptions& options) {
   if (options.series == "side" &&
-      std::ranges::count(point.scenario.faults, "partition", &FaultSettings::kind) == 0)
+      !std::ranges::contains(point.scenario.faults, "partition", &FaultSettings::kind))
     refuse("--series side",
            point.source + " has no partition (add --partition minority, or use --series region)");
-  if (options.x == "throughput" && std::ranges::count(point.assumptions, what_if::no_cpu_time) > 0)
+  if (options.x == "throughput" && std::ranges::contains(point.assumptions, what_if::no_cpu_time))
     refuse("--x throughput",
            point.source +
                " takes no CPU time, so it has no limit (add --set work=200us, or name a preset)");
@@ -127,7 +127,7 @@ void settle_axes(PlotOptions& options, const PlotPoints& points) {
     }
   }
   if (options.x.empty() && options.cdf.empty()) {
-    const bool has_times = std::ranges::count(measures, "", &PlotMeasure::column) == 0;
+    const bool has_times = !std::ranges::contains(measures, "", &PlotMeasure::column);
     options.x =
         (has_times || options.series == "side") && options.phase.empty() ? "time" : "scenario";
   }
@@ -149,7 +149,7 @@ void settle_axes(PlotOptions& options, const PlotPoints& points) {
            "no service has shards (add --shards 4, or write node)");
   if (options.x == "time" && !options.phase.empty())
     refuse("--phase", "does not apply to --x time (remove it)");
-  if (options.log.find('x') != std::string::npos && options.against.empty() &&
+  if (options.log.contains('x') && options.against.empty() &&
       !is_one_of(options.x, {"", "throughput", "since_write"})) {
     const auto is_positive = [](const PlotPoint& point) { return number_of_value(point.x) > 0; };
     if (!std::ranges::all_of(points.all, is_positive))
@@ -220,7 +220,7 @@ void assign_panels(PlotOptions& options) {
     std::istringstream names(panels[i] + '+');
     for (std::string name; std::getline(names, name, '+');) {
       if (name.empty()) refuse(panels[i], "lacks a metric (write it as in p50+p99)");
-      if (std::ranges::count(options.y, name) > 0) refuse(name, "is named twice (remove one)");
+      if (std::ranges::contains(options.y, name)) refuse(name, "is named twice (remove one)");
       options.y.push_back(name);
       options.panels.push_back(i);
     }
@@ -264,7 +264,7 @@ int plot_command(plot::PlotOptions options) {
   if (!options.cdf.empty()) options.y = options.cdf;
   if (options.y.empty() && options.by_member()) options.y = {"load"};
   if (options.y.empty() && options.x == "since_write") options.y = {"fresh_reads"};
-  if (options.x.empty() && options.cdf.empty() && std::ranges::count(options.y, "fresh_reads") > 0)
+  if (options.x.empty() && options.cdf.empty() && std::ranges::contains(options.y, "fresh_reads"))
     options.x = "since_write";
   plot::assign_panels(options);
   return plot::draw(options);

@@ -117,7 +117,7 @@ void add_new_points(PlotPoints& points, const PlotOptions& options) {
     points.x_pointer = x.name.empty() || what_if::find_shorthand(x.name) != nullptr
                            ? x.name
                            : cell.question->pointer_of(x.name);
-    if (std::ranges::count(points.inputs, point.source) == 0) {
+    if (!std::ranges::contains(points.inputs, point.source)) {
       points.inputs.append_range(inputs_of(point.source, point.scenario));
       warn_of_files({point.scenario});
       if (has_resamples(point.scenario.as_run)) console().warn(resamples_unused);
@@ -302,7 +302,7 @@ void add_loads(PlotPoint& point, Json& measured, const Json& result) {
 }
 
 bool needs_loads(const PlotOptions& options) {
-  return options.by_member() || std::ranges::count(options.y, "capacity") > 0;
+  return options.by_member() || std::ranges::contains(options.y, "capacity");
 }
 
 PlotPoint at_load(PlotPoint point, double load) {

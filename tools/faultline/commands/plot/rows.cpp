@@ -182,10 +182,10 @@ Json rows_of_probes(const PlotPoint& point, const PlotMeasure& measure,
 PlotMeasure as_recorded(const PlotPoint& point, PlotMeasure measure) {
   // Older time series count answers only by the start of their requests.
   if (point.probed.empty() && !measure.of_service && is_counted_on_arrival(measure.path) &&
-      point.over_time.find(",answer_rate,") == std::string::npos)
+      !point.over_time.contains(",answer_rate,"))
     measure.column = "goodput";
   // Before 0.10, the rows of "availability" counted late answers too. The oldest have no others.
-  const bool has_served = point.over_time.find(",served_fraction,") != std::string::npos;
+  const bool has_served = point.over_time.contains(",served_fraction,");
   if (is_one_of(measure.column, {"availability", "served_fraction"}))
     measure.column = has_served ? "served_fraction" : "availability";
   return measure;

@@ -262,7 +262,7 @@ Index Lock::shortest_promotable_log() const {
 /// Whether a log that is as new as those of `compared` has all that was acknowledged.
 bool Lock::has_every_write(const std::vector<EndpointId>& compared) const {
   const auto is_known = [&](EndpointId each) {
-    return each == self() || std::ranges::count(compared, each) > 0;
+    return each == self() || std::ranges::contains(compared, each);
   };
   if (volume_) return volume_->can_recover();
   if (group.members().acks() == 0 || heir_of_ == lock_.term || resumes_promotion()) return true;

@@ -16,12 +16,12 @@ std::vector<EndpointId> Lock::choose_standbys(const std::vector<EndpointId>& pre
   std::vector<EndpointId> standbys = group.peers();
   std::erase_if(standbys, [this](EndpointId each) { return !group.member(each).acknowledges(); });
   if (!parameters_.min_acks) return standbys;
-  const auto is_present = [&](EndpointId each) { return std::ranges::count(present, each) > 0; };
+  const auto is_present = [&](EndpointId each) { return std::ranges::contains(present, each); };
   const auto wanted = std::max(std::ranges::count_if(standbys, is_present),
                                static_cast<std::ptrdiff_t>(*parameters_.min_acks));
   cold_sort(standbys, {}, [&](EndpointId each) {
     return std::tuple(!is_present(each), !group.member(each).may_lead,
-                      std::ranges::count(current, each) == 0, context_.distance(each), each);
+                      !std::ranges::contains(current, each), context_.distance(each), each);
   });
   standbys.resize(
       std::min({static_cast<std::size_t>(wanted), group.members().acks(), standbys.size()}));
@@ -62,13 +62,13 @@ void Lock::record_standbys(Time asked) {
   const std::vector<EndpointId> standbys = choose_standbys(present, current);
   lock_.standbys.clear();
   for (Follower& each : followers) {
-    const bool is_standby = std::ranges::count(standbys, each.node) > 0;
+    const bool is_standby = std::ranges::contains(standbys, each.node);
     if (std::exchange(each.waited_for, is_standby) && !is_standby && !each.leaving &&
-        std::ranges::count(present, each.node) == 0) {
+        !std::ranges::contains(present, each.node)) {
       emit(standby_replaced);
     }
     // Strict mode waits for any standby while none is there, and records none.
-    if (is_standby && std::ranges::count(present, each.node) > 0 &&
+    if (is_standby && std::ranges::contains(present, each.node) &&
         each.match >= std::max(replica.committed(), leadership.reign_start())) {
       lock_.standbys.push_back(each.node);
     }

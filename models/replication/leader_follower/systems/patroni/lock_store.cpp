@@ -116,7 +116,7 @@ bool LockStore::forwards_to_leader(EndpointId member, EndpointId leader) const {
 Task<bool> LockStore::commits_later(Value value) {
   const Reign reign = latest_leader();
   const auto is_pending = [&] {
-    return std::ranges::count(keeper_at(context_, reign.node)->pending_writes(), value) > 0;
+    return std::ranges::contains(keeper_at(context_, reign.node)->pending_writes(), value);
   };
   if (reign.node == no_endpoint || !is_pending()) co_return false;
   do {
