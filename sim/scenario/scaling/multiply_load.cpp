@@ -1,6 +1,7 @@
 #include "sim/scenario/scaling/multiply_load.hpp"
 
 #include "sim/core/plain_text.hpp"
+#include "sim/core/try_to.hpp"
 #include "sim/core/units.hpp"
 #include "sim/scenario/json/json_parser.hpp"
 #include "sim/scenario/scaling/scale_load.hpp"
@@ -38,11 +39,9 @@ class LoadMultiplier {
 
  private:
   void multiply_rate(const std::string& text, const std::string& pointer) {
-    try {
-      values_[pointer] = print_quantity(factor_ * parse_quantity(text, Unit::rate), Unit::rate);
-    } catch (const BadValue&) {  // a duration
-      return;
-    }
+    // The text may also be a duration.
+    if (const auto rate = try_parse_quantity(text, Unit::rate))
+      values_[pointer] = print_quantity(factor_ * *rate, Unit::rate);
   }
 
   std::string root_;
