@@ -181,7 +181,7 @@ class TraceComparison {
     for (const auto& [name, worker] : scenario_.at("services").items()) {
       const Json& upstream = member_at(worker, {"upstream"});
       if (string_at(worker, {"endpoint"}) != endpoint.name ||
-          !std::ranges::contains(upstream, endpoint.service)) {
+          !std::ranges::contains(upstream, Json(endpoint.service))) {
         continue;
       }
       const double simulated = metric(name, "end_to_end_p50");

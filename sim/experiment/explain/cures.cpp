@@ -95,7 +95,7 @@ const Json& independent_settings(std::string_view model) { return declared(model
 bool is_adjustable(const ServiceSettings& service, const std::string& setting) {
   const Json& system = member_at(declared(all_models, "presets"), {service.preset});
   const Json& listed = member_at(system, {system.contains("only") ? "only" : "lacks"});
-  return std::ranges::contains(listed, setting) == system.contains("only");
+  return std::ranges::contains(listed, Json(setting)) == system.contains("only");
 }
 
 bool leads_to(const Scenario& scenario, const std::string& from, const std::string& to) {
