@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 4.4)
-project(faultline VERSION 0.10.0 LANGUAGES CXX
+project(faultline VERSION 0.11.0 LANGUAGES CXX
         DESCRIPTION "Discrete-event simulator of distributed systems on SimGrid")
 
 set(CMAKE_CXX_STANDARD 23)
@@ -17,6 +17,7 @@ option(FAULTLINE_SANITIZE "Build with the address and undefined-behaviour saniti
 option(FAULTLINE_UNITY "Compile each library as one unit: faster for all, slower for a change" OFF)
 option(FAULTLINE_BENCH "Build the benchmarks of tools/bench" OFF)
 option(FAULTLINE_FUZZ "Build the libFuzzer targets (clang only)" OFF)
+set(FAULTLINE_EDITED "" CACHE STRING "For tools/test PATH: see faultline_units_by_folder()")
 set(FAULTLINE_PROFILE "" CACHE STRING "For tools/tune: \"record\", or the profile to optimise with")
 
 # The same scenario must give the same bytes whatever the compiler: no fused multiply-add behind our
@@ -30,6 +31,8 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
   # Less inlining compiles a sixth faster. The path of events asks for what it needs by attributes.
   # With a profile, hot calls have their own threshold.
   add_compile_options("SHELL:-mllvm -inline-threshold=40" "SHELL:-mllvm -inlinehint-threshold=80")
+  # Checking format strings while compiling is slow, and CI's g++ does it.
+  add_compile_definitions(FMT_CONSTEVAL=)
 endif()
 if(FAULTLINE_UNITY)
   set(CMAKE_UNITY_BUILD ON)
@@ -53,6 +56,9 @@ if(FAULTLINE_SANITIZE)
   endif()
   add_compile_options(${FAULTLINE_SANITIZE_OPTIONS})
   add_link_options(-fsanitize=address,undefined)
+else()
+  # At -O0, libstdc++ turns its assertions on, which are slow to compile and to run.
+  add_compile_definitions(_GLIBCXX_NO_ASSERTIONS)
 endif()
 if(FAULTLINE_FUZZ)
   add_compile_options(-fsanitize=fuzzer-no-link)
@@ -107,3 +113,4 @@ include(cmake/install.cmake)
 
 enable_testing()
 add_subdirectory(tests)
+faultline_units_by_folder()

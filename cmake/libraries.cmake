@@ -101,6 +101,32 @@ function(faultline_split_unit target regex)
   set_source_files_properties(${sources} PROPERTIES UNITY_GROUP second)
 endfunction()
 
+# A target with a source in one of the folders FAULTLINE_EDITED gets a unit for each of its folders,
+# so that an edit recompiles little. Its property UNIT_FOLDER may match a folder higher up.
+function(faultline_units_by_folder)
+  list(JOIN FAULTLINE_EDITED "|" edited)
+  get_property(libraries GLOBAL PROPERTY FAULTLINE_LIBRARIES)
+  get_property(tests GLOBAL PROPERTY FAULTLINE_TEST_PROGRAMS)
+  foreach(target IN LISTS libraries tests ITEMS command_line)
+    get_target_property(sources ${target} SOURCES)
+    if(NOT edited OR NOT sources MATCHES "/(${edited})/")
+      continue()
+    endif()
+    get_target_property(pattern ${target} UNIT_FOLDER)
+    if(NOT pattern)
+      set(pattern ".*/")
+    endif()
+    set_target_properties(${target} PROPERTIES UNITY_BUILD_MODE GROUP)
+    foreach(source IN LISTS sources)
+      file(RELATIVE_PATH path ${CMAKE_SOURCE_DIR} ${source})
+      string(REGEX MATCH ${pattern} folder ${path})
+      string(MAKE_C_IDENTIFIER ${folder} unit)
+      set_source_files_properties(${source} TARGET_DIRECTORY ${target}
+                                  PROPERTIES UNITY_GROUP ${unit})
+    endforeach()
+  endforeach()
+endfunction()
+
 # The family of models in the current folder.
 #   faultline_family([LIBRARY...] [COLD GLOB...])
 # LIBRARY: what it needs beside sim/model and sim/components.

@@ -27,7 +27,8 @@ set(reading changes cluster json presets prices reader scaling schema settings t
 list(TRANSFORM reading REPLACE "(.+)" "scenario/\\1/*.cpp")
 set(strict_json scenario/json/strict.cpp)
 faultline_library(json SOURCES ${strict_json})
-faultline_library(scenario READER SOURCES ${reading} ${cold} EXCEPT ${strict_json}
+set(json_schema scenario/schema/*schema.cpp)
+faultline_library(scenario READER SOURCES ${reading} ${cold} EXCEPT ${strict_json} ${json_schema}
                   LINKS faultline_json faultline_workload)
 include(${CMAKE_SOURCE_DIR}/cmake/embedded_data.cmake)
 
@@ -46,7 +47,8 @@ faultline_library(run WARM SOURCES run/*.cpp run/*/*.cpp EXCEPT ${cold}
                   LINKS faultline_result faultline_scenario Threads::Threads)
 faultline_library(result COLD SOURCES ${cold} record/*.cpp LINKS faultline_run)
 
-faultline_library(summary COLD SOURCES summary/*.cpp LINKS faultline_run)
+# The JSON Schema is much code that runs once. It shares this unit, which is the smallest cold one.
+faultline_library(summary COLD SOURCES summary/*.cpp ${json_schema} LINKS faultline_run)
 
 faultline_library(experiment COLD SOURCES experiment/*/*.cpp experiment/*/*/*.cpp
                   LINKS faultline_summary SQLiteCpp)

@@ -1,8 +1,6 @@
-# Unit tests. Their doctest cases become CTest cases, one process each, because SimGrid allows one
-# Engine in a process.
+# Unit tests. Each file is one test of CTest, and support/main.cpp runs its cases.
 include(tiers.cmake)
 find_package(doctest 2.4 REQUIRED)
-include(doctest)
 
 # Tests run in the source tree. Without its path in them, ccache has them for every checkout.
 file(RELATIVE_PATH tree ${CMAKE_BINARY_DIR} ${CMAKE_CURRENT_SOURCE_DIR})  # as ccache writes it
@@ -55,10 +53,12 @@ if(FAULTLINE_FUZZ)
 endif()
 
 # The unit tests of one tier, of a group of sim/, a family of models/ or another folder, are one
-# program. Its cases have the name of their folder before theirs.
+# program.
 function(faultline_tests group tier)
   set(program test_${group}_${tier})
-  add_executable(${program} ${ARGN})
+  list(TRANSFORM ARGN PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/ OUTPUT_VARIABLE sources)
+  add_executable(${program} ${sources})
+  set_property(GLOBAL APPEND PROPERTY FAULTLINE_TEST_PROGRAMS ${program})
   if(group MATCHES "^(core|engine|check|model)$")
     set(tested faultline_${group})
     faultline_compile_as(${program} unit_tests)
@@ -68,16 +68,11 @@ function(faultline_tests group tier)
   endif()
   target_link_libraries(${program} PRIVATE faultline_test_main ${tested})
   target_compile_definitions(${program} PRIVATE FAULTLINE_SOURCE_DIR=".")
-  list(TRANSFORM ARGN REPLACE "/[^/]+$" "" OUTPUT_VARIABLE folders)
-  list(REMOVE_DUPLICATES folders)
-  foreach(folder IN LISTS folders)
-    get_filename_component(name ${folder} NAME)
-    set(in_folder --source-file=*tests/${folder}/* --source-file-exclude=*tests/${folder}/*/*)
-    # See support/references.hpp for what is skipped.
-    doctest_discover_tests(${program} TEST_PREFIX "${name}: "
-                           TEST_SPEC * ${in_folder} EXTRA_ARGS ${in_folder}
-                           PROPERTIES LABELS ${tier}:${folder}/ SKIP_REGULAR_EXPRESSION SKIPPED:
-                           WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
+  foreach(source IN LISTS ARGN)
+    get_filename_component(folder ${source} DIRECTORY)
+    add_test(NAME ${source} COMMAND ${program} --source-file=*tests/${source}
+             WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
+    set_tests_properties(${source} PROPERTIES LABELS ${tier}:${folder}/)
     faultline_needed_by(${tier} ${folder} ${program})
   endforeach()
 endfunction()

@@ -17,7 +17,7 @@ template <class T, class Part>
 ParameterLines<T> included_only(Part T::*member, const ParameterTable<Part>& table,
                                 std::initializer_list<std::string_view> names) {
   ParameterLines<T> all = included(member, table);
-  std::erase_if(all.lines, [&](const Parameter<T>& line) {
+  std::erase_if(all.lines, [&](const detail::AnyParameter& line) {
     return std::find(names.begin(), names.end(), line.info.name) == names.end();
   });
   return all;

@@ -242,6 +242,24 @@ AnyParameter::AnyParameter(std::string_view name, ParameterKind kind, Unit unit,
   info.sentence = sentence;
 }
 
+AnyParameter choice_line(std::string_view name, std::string_view sentence, AnyEnumeration member) {
+  AnyParameter line(name, ParameterKind::choice, Unit::none, sentence);
+  line.info.choices = member.choices;
+  const auto shared = std::make_shared<const AnyEnumeration>(std::move(member));
+  line.assign = [shared](AnySettings<void> settings, const ParameterInfo& info,
+                         const ParameterValue& value, const std::string&) {
+    shared->store(settings.at(shared->offset).address, shared->values[to_choice(info, value)]);
+  };
+  line.read = [shared](AnySettings<const void> settings, const ParameterInfo&) -> ParameterValue {
+    const auto value = shared->load(settings.at(shared->offset).address);
+    for (std::size_t i = 0; i < shared->values.size(); ++i) {
+      if (shared->values[i] == value) return shared->choices[i].name;
+    }
+    return std::monostate{};
+  };
+  return line;
+}
+
 AnyParameter objects_line(std::string_view name, std::string_view sentence,
                           ParameterInfo::Objects objects) {
   AnyParameter line(name, ParameterKind::objects, Unit::none, sentence);

@@ -241,7 +241,6 @@ class AnyTable : public ParameterList {
   void add(AnyParameter parameter, const void* defaults);
 
   std::vector<AnyParameter> lines_;
-  mutable std::shared_ptr<void> typed_lines_;  ///< made when they are first asked for
 
  private:
   const AnyParameter& line(std::string_view name) const;
@@ -319,10 +318,8 @@ class ParameterLines {
  public:
   [[gnu::cold, gnu::noinline]] ParameterLines(const Parameter<T>& line)  // NOLINT: stands in tables
       : lines(1, line) {}
-  explicit ParameterLines(std::vector<Parameter<T>> several) : lines(std::move(several)) {}
-  explicit ParameterLines(const std::vector<detail::AnyParameter>& several)
-      : lines(several.begin(), several.end()) {}
-  std::vector<Parameter<T>> lines;
+  explicit ParameterLines(std::vector<detail::AnyParameter> several) : lines(std::move(several)) {}
+  std::vector<detail::AnyParameter> lines;
 };
 
 template <class T>
@@ -331,15 +328,11 @@ class ParameterTable final : public detail::AnyTable {
   [[gnu::cold]] ParameterTable(std::initializer_list<ParameterLines<T>> parameters) {
     const T defaults{};
     for (const ParameterLines<T>& some : parameters) {
-      for (const Parameter<T>& line : some.lines) add(line, &defaults);
+      for (const detail::AnyParameter& line : some.lines) add(line, &defaults);
     }
   }
 
-  const std::vector<Parameter<T>>& lines() const {
-    using Lines = std::vector<Parameter<T>>;
-    if (!typed_lines_) typed_lines_ = std::make_shared<Lines>(lines_.begin(), lines_.end());
-    return *static_cast<const Lines*>(typed_lines_.get());
-  }
+  const std::vector<detail::AnyParameter>& lines() const { return lines_; }
 };
 
 /// All lines of `table`, for a struct that has what they describe as a member: settings that many
@@ -424,26 +417,36 @@ struct FromNumber {
 ParameterValue from_duration(const ParameterInfo& info, Duration value);
 ParameterValue from_distribution(const ParameterInfo& info, const Distribution& value);
 
+/// A member that is an enumeration, or an optional one, seen as an integer.
+struct AnyEnumeration {
+  std::ptrdiff_t offset;
+  void (*store)(void* member, std::int64_t value);
+  std::optional<std::int64_t> (*load)(const void* member);
+  std::vector<ParameterInfo::Choice> choices{};
+  std::vector<std::int64_t> values{};  ///< one for each choice
+};
+AnyParameter choice_line(std::string_view name, std::string_view sentence, AnyEnumeration member);
+
 template <class M, class E>
 [[gnu::cold, gnu::noinline]] AnyParameter choice_line(std::string_view name, std::ptrdiff_t offset,
                                                       std::string_view sentence,
-                                                      std::vector<ChoiceOf<E>> choices) {
-  auto shared = std::make_shared<std::vector<ChoiceOf<E>>>(std::move(choices));
-  AnyParameter parameter = line<M>(
-      name, offset, ParameterKind::choice, Unit::none, sentence,
-      [shared](const ParameterInfo& info, const ParameterValue& value, const std::string&) {
-        return (*shared)[to_choice(info, value)].value;
-      },
-      [shared](const ParameterInfo&, E value) -> ParameterValue {
-        for (const auto& candidate : *shared) {
-          if (candidate.value == value) return candidate.name;
+                                                      const std::vector<ChoiceOf<E>>& choices) {
+  AnyEnumeration member{
+      offset, [](void* at, std::int64_t value) { *static_cast<M*>(at) = static_cast<E>(value); },
+      [](const void* at) -> std::optional<std::int64_t> {
+        const M& value = *static_cast<const M*>(at);
+        if constexpr (Bare<M>::optional) {
+          if (!value) return std::nullopt;
+          return static_cast<std::int64_t>(*value);
+        } else {
+          return static_cast<std::int64_t>(value);
         }
-        return std::monostate{};
-      });
-  for (const auto& candidate : *shared) {
-    parameter.info.choices.push_back({candidate.name, candidate.sentence});
+      }};
+  for (std::size_t i = 0; i < choices.size(); ++i) {
+    member.choices.push_back({choices[i].name, choices[i].sentence});
+    member.values.push_back(static_cast<std::int64_t>(choices[i].value));
   }
-  return parameter;
+  return choice_line(name, sentence, std::move(member));
 }
 
 }  // namespace detail
@@ -508,8 +511,8 @@ Parameter<T> text(std::string_view name, M T::*member, std::string_view sentence
 
 template <class T, class M>
 Parameter<T> choice(std::string_view name, M T::*member, std::string_view sentence,
-                    std::vector<ChoiceOf<typename detail::Bare<M>::Type>> choices) {
-  return detail::choice_line<M>(name, detail::offset_of(member), sentence, std::move(choices));
+                    const std::vector<ChoiceOf<typename detail::Bare<M>::Type>>& choices) {
+  return detail::choice_line<M>(name, detail::offset_of(member), sentence, choices);
 }
 
 /// Of spans of time and sizes no draw may be negative, save those of a normal: they become zero.

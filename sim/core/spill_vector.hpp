@@ -10,7 +10,6 @@
 #include <map>
 #include <memory>
 #include <mutex>
-#include <span>
 #include <type_traits>
 #include <vector>
 
@@ -65,7 +64,7 @@ class SpillVector {
       }
       if (block_.use_count() != 1) block_ = std::make_shared<std::vector<T>>();
       block_->resize(std::min(block_items, items_->spilled_ - index_));
-      items_->read(index_, *block_);
+      items_->read(index_, block_->data(), block_->size());
       item_ = block_->data();
       loaded_until_ = index_ + block_->size();
     }
@@ -140,25 +139,27 @@ class SpillVector {
   [[gnu::noinline]] void spill() {
     if (size() >= max_size_) throw_spill_error(too_many_);
     if (!file_) file_ = std::make_unique<SpillFile>();
-    for (const auto& [index, item] : edited_) write(index, {&item, 1});
+    for (const auto& [index, item] : edited_) write(index, &item, 1);
     edited_.clear();
     for (Page& page : cache_) page.first = unlimited;
     const std::size_t window = std::clamp<std::size_t>(limit_, 1, window_items);
     const std::size_t count = recent_.size() - window / 2;
-    write(spilled_, std::span(recent_).first(count));
+    write(spilled_, recent_.data(), count);
     spilled_ += count;
     recent_.erase(recent_.begin(), recent_.begin() + static_cast<std::ptrdiff_t>(count));
     if (recent_.capacity() > 2 * window) recent_.shrink_to_fit();
     limit_ = std::min(window, max_size_ - spilled_);
   }
 
-  void write(std::size_t first, std::span<const T> items) {
-    file_->write(std::uint64_t{first} * sizeof(T), std::as_bytes(items));
+  void write(std::size_t first, const T* items, std::size_t count) {
+    file_->write(std::uint64_t{first} * sizeof(T),
+                 {reinterpret_cast<const std::byte*>(items), count * sizeof(T)});
   }
 
-  void read(std::size_t first, std::span<T> items) const {
-    file_->read(std::uint64_t{first} * sizeof(T), std::as_writable_bytes(items));
-    const auto end = edited_.lower_bound(first + items.size());
+  void read(std::size_t first, T* items, std::size_t count) const {
+    file_->read(std::uint64_t{first} * sizeof(T),
+                {reinterpret_cast<std::byte*>(items), count * sizeof(T)});
+    const auto end = edited_.lower_bound(first + count);
     for (auto each = edited_.lower_bound(first); each != end; ++each) {
       items[each->first - first] = each->second;
     }
@@ -175,7 +176,7 @@ class SpillVector {
     Page& page = cache_[index / page_items % cache_pages];
     const std::size_t first = index - index % page_items;
     if (page.first != first) {
-      read(first, std::span(page.items).first(std::min(page_items, spilled_ - first)));
+      read(first, page.items.data(), std::min(page_items, spilled_ - first));
       page.first = first;
     }
     return page.items[index - first];

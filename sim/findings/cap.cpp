@@ -69,7 +69,8 @@ struct Refused {
     const cap::Side& side = *std::ranges::find_if(row->sides, &cap::Side::is_refused);
     const Denial denied(side);
     const bool all_alike = std::ranges::all_of(row->sides, [&](const cap::Side& each) {
-      return Denial(each).fields() == denied.fields();
+      const Denial other(each);
+      return summary::tied_fields(other) == summary::tied_fields(denied);
     });
     return Refused{row->name, side.name,
                    row->availability == 0 || (row->sides.size() > 1 && all_alike), denied};

@@ -2,8 +2,7 @@
 #pragma once
 
 #include <cstdint>
-#include <memory>
-#include <span>
+#include <new>
 #include <utility>
 
 #include "sim/core/pool.hpp"
@@ -19,6 +18,8 @@ struct Answer {
 
 namespace detail {
 
+/// Each of a hundred types of reply has its own, and GCC 16's std::span and <memory> are slow to
+/// instantiate. So this uses pointers and loops.
 template <class Reply>
 class AnswerList {
  public:
@@ -28,7 +29,8 @@ class AnswerList {
   ~AnswerList() { destroy(); }
 
   std::size_t size() const { return size_; }
-  std::span<const Answer<Reply>> all() const { return {items_, size_}; }
+  const Answer<Reply>* begin() const { return items_; }
+  const Answer<Reply>* end() const { return items_ + size_; }
   Answer<Reply>& front() { return *items_; }
 
   /// `expected`: how many there can be in all, this one included.
@@ -40,13 +42,14 @@ class AnswerList {
  private:
   [[gnu::noinline]] void reserve(std::uint32_t capacity) {
     Answer<Reply>* const larger = PoolAllocator<Answer<Reply>>().allocate(capacity);
-    std::uninitialized_move_n(items_, size_, larger);
+    for (std::uint32_t i = 0; i < size_; ++i)
+      ::new (larger + i) Answer<Reply>(std::move(items_[i]));
     destroy();
     items_ = larger;
     capacity_ = capacity;
   }
   void destroy() {
-    std::destroy_n(items_, size_);
+    for (std::uint32_t i = 0; i < size_; ++i) items_[i].~Answer();
     if (capacity_ > 1) PoolAllocator<Answer<Reply>>().deallocate(items_, capacity_);
   }
 

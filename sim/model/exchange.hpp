@@ -117,7 +117,7 @@ struct Exchange : Pooled {
   /// Takes `reply` over, unless it is a duplicate.
   void receive(EndpointId from, Reply&& reply) {
     if (!open) return;
-    for (const auto& answer : answers.all()) {
+    for (const auto& answer : answers) {
       if (answer.from == from) return;  // a duplicate
     }
     if (counts(reply)) ++accepted;
@@ -403,8 +403,8 @@ class [[nodiscard]] Replies {
 
   std::size_t accepted() const { return exchange_->accepted; }
   std::size_t size() const { return exchange_->answers.size(); }
-  auto begin() const { return exchange_->answers.all().begin(); }
-  auto end() const { return exchange_->answers.all().end(); }
+  auto begin() const { return exchange_->answers.begin(); }
+  auto end() const { return exchange_->answers.end(); }
 
  private:
   class Until {

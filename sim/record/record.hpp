@@ -14,11 +14,12 @@
 #include <fmt/format.h>
 
 // NOLINTBEGIN(bugprone-derived-method-shadowing-base-method): a derived record has its own list
-/// Lists the members of a record that files hold, under the same names.
+/// Lists the members of a record that files hold, under the same names. with_fields() passes them
+/// as arguments, because a std::tuple for each record is slow to compile.
 #define FAULTLINE_FIELDS(...)                                   \
   static constexpr std::string_view field_names = #__VA_ARGS__; \
-  auto fields() { return std::tie(__VA_ARGS__); }               \
-  auto fields() const { return std::tie(__VA_ARGS__); }
+  auto with_fields(auto callee) { return callee(__VA_ARGS__); } \
+  auto with_fields(auto callee) const { return callee(__VA_ARGS__); }
 // NOLINTEND(bugprone-derived-method-shadowing-base-method)
 
 namespace faultline::summary {
@@ -110,16 +111,22 @@ struct Keyed : std::map<std::string, T> {
   }
 };
 
+/// Removes the first of a record's `field_names`, and returns it.
+inline std::string_view take_name(std::string_view& names) {
+  const std::string_view name = names.substr(0, names.find(','));
+  names.remove_prefix(std::min(names.size(), name.size() + 2));
+  return name == "otherwise" ? "else" : name;  // PACELC's E is a keyword
+}
+
 /// Calls `visit(name, member)` for each of the FAULTLINE_FIELDS of a record.
 template <class Record, class Visitor>
 void for_each_field(Record& record, Visitor visit) {
-  std::string_view names = Record::field_names;
-  [[maybe_unused]] const auto next_name = [&] {
-    const std::string_view name = names.substr(0, names.find(','));
-    names.remove_prefix(std::min(names.size(), name.size() + 2));
-    return name == "otherwise" ? "else" : name;  // PACELC's E is a keyword
-  };
-  std::apply([&](auto&... members) { (visit(next_name(), members), ...); }, record.fields());
+  [[maybe_unused]] std::string_view names = Record::field_names;
+  record.with_fields([&](auto&... members) { (visit(take_name(names), members), ...); });
+}
+
+auto tied_fields(auto& record) {
+  return record.with_fields([](auto&... members) { return std::tie(members...); });
 }
 
 }  // namespace faultline::summary

@@ -40,6 +40,16 @@ void read_member(const Json& json, std::string_view key, T& value) {
   }
 }
 
+/// Unlike a lambda, this is compiled once for each type of member, and not again for each record.
+struct FieldReader {
+  const Json& object;
+
+  void operator()(std::string_view name, auto& member) const {
+    if (const auto found = object.find(name); found != object.end())
+      read_member(*found, name, member);
+  }
+};
+
 template <class T>
 void read_into(const Json& json, T& value) {
   if constexpr (std::is_enum_v<T>) {
@@ -64,11 +74,8 @@ void read_into(const Json& json, T& value) {
     }
   } else {
     expect_type(json.is_object(), "an object");
-    if constexpr (requires { value.fields(); }) {
-      for_each_field(value, [&](std::string_view name, auto& member) {
-        if (const auto found = json.find(name); found != json.end())
-          read_member(*found, name, member);
-      });
+    if constexpr (requires { T::field_names; }) {
+      for_each_field(value, FieldReader{json});
       if constexpr (requires { value.numbers; }) read_numbers(json, "", value.numbers);
     } else {
       for (const auto& [name, each] : json.items()) {
@@ -105,8 +112,8 @@ bool is_blank(const T& value) {
     return !value.answer;
   } else if constexpr (std::is_same_v<T, bool> || requires { value.has_value(); }) {
     return !value;
-  } else if constexpr (requires { value.fields(); }) {
-    return std::apply([](const auto&... each) { return (is_blank(each) && ...); }, value.fields());
+  } else if constexpr (requires { T::field_names; }) {
+    return value.with_fields([](const auto&... each) { return (is_blank(each) && ...); });
   } else if constexpr (requires { value.empty(); }) {
     return value.empty();
   } else {
@@ -122,15 +129,32 @@ enum class Form : std::uint8_t {
 
 /// An unknown number is null.
 template <Form form = Form::finding, class T>
+Json json_of(const T& value);
+
+/// A finding may hold a type that has a json_of() of its own.
+template <Form form>
+Json nested_json(const auto& inner) {
+  if constexpr (form == Form::finding) {
+    return json_of(inner);
+  } else {
+    return json_of<form>(inner);
+  }
+}
+
+template <Form form>
+struct FieldWriter {
+  Json& object;
+
+  void operator()(std::string_view name, const auto& member) const {
+    constexpr bool is_optional = requires { member.has_value(); };
+    constexpr bool is_container = requires { member.empty(); };
+    if ((form == Form::result || is_optional || is_container) && is_blank(member)) return;
+    object[std::string(name)] = nested_json<form>(member);
+  }
+};
+
+template <Form form, class T>
 Json json_of(const T& value) {
-  // A finding may hold a type that has a json_of() of its own.
-  [[maybe_unused]] const auto nested = [](const auto& inner) -> Json {
-    if constexpr (form == Form::finding) {
-      return json_of(inner);
-    } else {
-      return json_of<form>(inner);
-    }
-  };
   if constexpr (std::derived_from<T, Measured>) {
     if (!std::isfinite(value.value)) return nullptr;
     constexpr bool may_be_whole = form == Form::finding || std::is_same_v<T, Count>;
@@ -143,15 +167,10 @@ Json json_of(const T& value) {
   } else if constexpr (std::is_arithmetic_v<T> || std::is_same_v<T, std::string>) {
     return value;
   } else if constexpr (requires { value.has_value(); }) {
-    return value ? nested(*value) : Json();
-  } else if constexpr (requires { value.fields(); }) {
+    return value ? nested_json<form>(*value) : Json();
+  } else if constexpr (requires { T::field_names; }) {
     Json json = Json::object();
-    for_each_field(value, [&](std::string_view name, const auto& member) {
-      constexpr bool is_optional = requires { member.has_value(); };
-      constexpr bool is_container = requires { member.empty(); };
-      if ((form == Form::result || is_optional || is_container) && is_blank(member)) return;
-      json[std::string(name)] = nested(member);
-    });
+    for_each_field(value, FieldWriter<form>{json});
     if constexpr (form == Form::result && requires { T::blanks; }) {
       static const Json blanks = Json::parse(T::blanks);
       for (const auto& [name, blank] : blanks.items()) json.emplace(name, Json(blank));
@@ -159,15 +178,15 @@ Json json_of(const T& value) {
     return json;
   } else if constexpr (requires { value.data(); }) {
     Json json = Json::array();
-    for (const auto& each : value) json.push_back(nested(each));
+    for (const auto& each : value) json.push_back(nested_json<form>(each));
     return json;
   } else {
     Json json = Json::object();
     for (const auto& each : value) {
       if constexpr (requires { each.name; }) {
-        json[each.name] = nested(each);
+        json[each.name] = nested_json<form>(each);
       } else {
-        json[each.first] = nested(each.second);
+        json[each.first] = nested_json<form>(each.second);
       }
     }
     return json;

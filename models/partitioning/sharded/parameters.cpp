@@ -359,7 +359,7 @@ void settle_transactions(Parameters& parameters, const Upstream& shard) {
 /// The timeout is not live here: a router derives its leases from it when it starts.
 ParameterLines<Parameters> router_call_parameters() {
   ParameterLines<Parameters> calls = included(&Parameters::call, call_parameters());
-  for (Parameter<Parameters>& line : calls.lines) line.info.live &= line.info.name != "timeout";
+  for (auto& line : calls.lines) line.info.live &= line.info.name != "timeout";
   return calls;
 }
 

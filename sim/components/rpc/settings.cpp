@@ -9,7 +9,7 @@ using namespace std::chrono_literals;
 namespace {
 
 ParameterLines<CallSettings> all_live(ParameterLines<CallSettings> part) {
-  for (Parameter<CallSettings>& line : part.lines) line.live();
+  for (auto& line : part.lines) line.info.live = true;
   return part;
 }
 

@@ -23,15 +23,15 @@ T mean_of_records(const std::vector<T>& all) {
   } else if constexpr (requires { mean.has_value(); }) {
     if (std::ranges::all_of(all, [](const T& each) { return each.has_value(); }))
       mean = mean_of_records(collect(all, [](const T& each) { return *each; }));
-  } else if constexpr (requires { mean.fields(); }) {
+  } else if constexpr (requires { T::field_names; }) {
     const auto merge = [&]<std::size_t field>() {
-      std::get<field>(mean.fields()) = mean_of_records(
-          collect(all, [](const T& each) { return std::get<field>(each.fields()); }));
+      std::get<field>(summary::tied_fields(mean)) = mean_of_records(
+          collect(all, [](const T& each) { return std::get<field>(summary::tied_fields(each)); }));
     };
     [&]<std::size_t... fields>(std::index_sequence<fields...>) {
       (merge.template operator()<fields>(), ...);
     }
-    (std::make_index_sequence<std::tuple_size_v<decltype(mean.fields())>>());
+    (std::make_index_sequence<std::tuple_size_v<decltype(summary::tied_fields(mean))>>());
   }
   return mean;
 }

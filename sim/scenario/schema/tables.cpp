@@ -160,8 +160,8 @@ const ParameterTable<WorkloadSettings>& workload() {
 
 const ParameterTable<WorkloadSettings>& typed_workload(bool passive) {
   const auto lines_named = [](std::initializer_list<std::string_view> names) {
-    std::vector<Parameter<WorkloadSettings>> lines = workload().lines();
-    std::erase_if(lines, [&](const Parameter<WorkloadSettings>& line) {
+    auto lines = workload().lines();
+    std::erase_if(lines, [&](const auto& line) {
       return std::find(names.begin(), names.end(), line.info.name) == names.end();
     });
     return ParameterLines<WorkloadSettings>(lines);
