@@ -75,6 +75,7 @@ endforeach()
 
 faultline_script(project/style.sh)
 faultline_script(project/tools.sh)
+faultline_script(project/bundle.sh ${CMAKE_BINARY_DIR})
 faultline_script(project/package.sh ${CMAKE_BINARY_DIR})
 faultline_script(project/package_archive.sh ${CMAKE_BINARY_DIR})
 faultline_script(project/wheel.sh ${CMAKE_BINARY_DIR})
@@ -106,5 +107,6 @@ set_tests_properties(sim/experiment/sweep/sweep.sh sim/experiment/sweep/executor
 # For ctest by hand: nobody packages a sanitized build, and it cannot start under ulimit -v.
 if(FAULTLINE_SANITIZE)
   set_tests_properties(tools/faultline/large_runs.sh tools/faultline/limits.sh project/package.sh
-                       project/package_archive.sh project/wheel.sh PROPERTIES DISABLED ON)
+                       project/bundle.sh project/package_archive.sh project/wheel.sh
+                       PROPERTIES DISABLED ON)
 endif()

@@ -13,15 +13,14 @@
 
 namespace faultline::testing {
 
-/// A file or a folder of that data. If it is absent, CTest reports the test as skipped, whatever
-/// else happens in it: so ask before the first assertion, and return at once.
+/// A file or a folder of that data. If it is absent, tools/test reports the comparison as skipped.
 inline std::optional<std::filesystem::path> reference_or_skip(const std::filesystem::path& name) {
   const char* const given = std::getenv("FAULTLINE_REFERENCES");
   std::filesystem::path path =
       given != nullptr ? given : "../shared/references";  // tests run in the source tree
   path /= name;
   if (std::filesystem::exists(path)) return path;
-  // tests/CMakeLists.txt looks for the first word.
+  // tools/test looks for the first word.
   std::cout << "SKIPPED: there is no " << path.string() << " (set FAULTLINE_REFERENCES)\n";
   return std::nullopt;
 }

@@ -7,6 +7,7 @@ import {parseArgs} from 'node:util';
 import {runOf, unmetByButtons} from './buttons.mjs';
 import {unprintedTables} from './command.mjs';
 import {undeclaredDifferences} from './differences.mjs';
+import {drawingOf, saveDrawings} from './drawn.mjs';
 import {InputError} from './errors.mjs';
 import {needsSeries} from './metrics.mjs';
 import {readPage} from './page.mjs';
@@ -124,8 +125,11 @@ function fillText({file, lines, tables, outputs}, outcomes, printed, update) {
 async function drawPictures(page, outcomes, program, update) {
   for (const picture of page.pictures) {
     const {file, place} = picture;
+    const drawing = drawingOf(page, picture, outcomes);
+    if (drawing.isCurrent()) continue;
     try {
       const svg = await draw(picture, outcomes, program);
+      drawing.remember(svg);
       if (existsSync(file) && readFileSync(file, 'utf8') === svg) continue;
       update.stale.push(`${place}: ${file} ${existsSync(file) ? 'has changed' : 'is new'}`);
       update.files.set(file, svg);
@@ -298,7 +302,10 @@ async function main() {
   const checked = values.check ? lessons : [];
   const {files, stale, failures, unmet, digests} = await regenerate(chosen, checked, program, jobs);
   // Nothing is written before this point, so an error in a comment or a run changes nothing.
-  if (!values.check) files.forEach((text, file) => writeFileSync(file, text));
+  if (!values.check) {
+    files.forEach((text, file) => writeFileSync(file, text));
+    saveDrawings();
+  }
   if (values.record) writeFileSync(values.record, JSON.stringify(digests, null, 1));
   for (const folder of references) {
     const changes = await updateReference(folder, program, values.check);

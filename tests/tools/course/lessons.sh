@@ -17,7 +17,9 @@ faultline=$tests/../tools/lessons  # what `expect` runs
 printf '#!/bin/bash\necho >> "%s/runs"\nexec "%s" "$@"\n' "$work" "$program" > counted
 chmod +x counted
 
-mkdir lesson
+mkdir lesson .ci
+export FAULTLINE_DRAWN=$work/.ci/drawn.json
+echo '{}' > "$FAULTLINE_DRAWN"
 cat > lesson/small.json <<'END'
 {
   "duration": "2s",
@@ -176,7 +178,16 @@ bars=$(grep -oE 'd="M0,[0-9.]+h[0-9.]+v' lesson/bars.svg | sed 's/.*h//; s/v//' 
 awk '{ exit !(NF == 2 && sprintf("%.1f", $1 / $2) == "4.0") }' <<< "$bars" ||
   complain "the bars of 40 ms and 10 ms are $bars pixels long"
 ! grep -E '[0-9]\.[0-9]{4}' lesson/*.svg > /dev/null || complain "coordinates are not rounded"
-expect 0 --check --program counted lesson
+
+# Node.js names the modules that it loads. Nothing is drawn until a result changes.
+NODE_DEBUG=esm expect 0 --check --program counted lesson
+! grep -q report/picture.mjs err || complain "an unchanged picture is drawn again"
+sed -i 's/"5ms"/"4ms"/' lesson/small.json
+NODE_DEBUG=esm expect 1 --check --program counted lesson
+warns report/picture.mjs
+says 'lesson/latency.svg has changed'
+says 'lesson/bars.svg has changed'
+sed -i 's/"4ms"/"5ms"/' lesson/small.json
 
 sed 's/11ms/9ms/' lesson/small.json > lesson/strict.json
 rm runs
