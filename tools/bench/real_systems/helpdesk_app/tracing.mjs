@@ -9,7 +9,9 @@ export const settings = JSON.parse(process.argv[2]);
 /** Loads a package as CommonJS, which the instrumentations patch without a loader hook. */
 export const load = createRequire(import.meta.url);
 
-const {ExportResultCode} = load('@opentelemetry/core');
+const {context, propagation, trace} = load('@opentelemetry/api');
+const {AsyncLocalStorageContextManager} = load('@opentelemetry/context-async-hooks');
+const {ExportResultCode, W3CTraceContextPropagator} = load('@opentelemetry/core');
 const {registerInstrumentations} = load('@opentelemetry/instrumentation');
 const {AmqplibInstrumentation} = load('@opentelemetry/instrumentation-amqplib');
 const {HttpInstrumentation} = load('@opentelemetry/instrumentation-http');
@@ -17,7 +19,7 @@ const {PgInstrumentation} = load('@opentelemetry/instrumentation-pg');
 const {RedisInstrumentation} = load('@opentelemetry/instrumentation-redis');
 const {JsonTraceSerializer} = load('@opentelemetry/otlp-transformer');
 const {resourceFromAttributes} = load('@opentelemetry/resources');
-const {BatchSpanProcessor, NodeTracerProvider} = load('@opentelemetry/sdk-trace-node');
+const {BatchSpanProcessor, TracerProvider} = load('@opentelemetry/sdk-trace');
 
 const exporter = {
   /** @type {(spans: unknown[], done: (result: {code: number}) => void) => void} */
@@ -28,11 +30,13 @@ const exporter = {
   async shutdown() {},
 };
 
-const provider = new NodeTracerProvider({
+const provider = new TracerProvider({
   resource: resourceFromAttributes({'service.name': basename(process.argv[1], '.mjs')}),
-  spanProcessors: [new BatchSpanProcessor(exporter, {scheduledDelayMillis: 500})],
+  spanProcessors: [new BatchSpanProcessor({exporter, scheduledDelayMillis: 500})],
 });
-provider.register();
+context.setGlobalContextManager(new AsyncLocalStorageContextManager());
+propagation.setGlobalPropagator(new W3CTraceContextPropagator());
+trace.setGlobalTracerProvider(provider);
 registerInstrumentations({
   instrumentations: [
     new AmqplibInstrumentation(),
