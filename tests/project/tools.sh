@@ -1,8 +1,8 @@
 #!/bin/bash
 # Tests the scripts of the build itself, on small trees and mocks made for the purpose: how many
-# compilers start, which systems and versions of SimGrid are refused, which includes
-# tests/project/style.sh refuses, which failures tools/test reports, and which files tools/lint
-# and g++ read.
+# compilers start, which systems and versions of SimGrid are refused, which Python is used, which
+# includes tests/project/style.sh refuses, which failures tools/test reports, and which files
+# tools/lint and g++ read.
 set -uo pipefail
 tree=$(dirname "$(readlink -f "$0")")/../..
 work=$(mktemp -d)
@@ -110,6 +110,34 @@ expect 2 '^setup: cannot set up debian 11' setup_on Linux debian 11
 expect 1 '^setup: installing libc6-dev' setup_on Linux ubuntu 24.04
 printf '#!/bin/sh\necho 12.2.0\n' > mocks/g++
 expect 1 '^setup: needs GCC 16 .* tools/toolchain installs it' setup_on Linux debian 12
+
+# In this tree, all packages are installed, and the build is a mock. It has the models in Python if
+# .venv has Python 3.14.
+mkdir -p fresh/{bin,build/{quickstart,tools/{faultline,lib/faultline}},tools/{lab,report}}
+cp "$tree"/{.python-version,pyproject.toml} fresh
+cp "$tree"/tools/{quickstart,setup,jobs} fresh/tools
+touch fresh/{build/quickstart/report.html,tools/{lab,report}/package-lock.json}
+cat > fresh/mock <<'END'
+#!/bin/bash
+case "${0##*/} $*" in
+  dpkg-query*) echo installed ;;
+  "cmake --version") echo 4.4.0 ;;
+  cmake*) [[ ! -e .venv/bin/python3.14 ]] || touch build/tools/lib/faultline/python_bridge.so ;;
+  "python3.14 --version") [[ $HAS_3_14 ]] && echo 3.14.0 ;;
+  "python3 --version") [[ ! -e .python-version ]] && echo "$DEFAULT" ;;  # as under pyenv
+  python*venv*) mkdir -p "$4/bin" && cp "$0" "$4/bin" && cp "$0" "$4/bin/python" ;;
+esac
+END
+chmod +x fresh/mock
+for tool in bin/{cmake,dpkg-query,npm,python3,python3.14} tools/configure \
+            build/tools/faultline/faultline; do
+  ln -s "$work/fresh/mock" "fresh/$tool"
+done
+# quickstart DEFAULT-PYTHON [HAS-3.14]
+quickstart() { PATH=$work/fresh/bin:$PATH DEFAULT=$1 HAS_3_14=${2:-} fresh/tools/quickstart; }
+expect 1 '^setup: needs Python 3.14 or later.* tools/toolchain installs it' quickstart 3.11.2
+expect 0 'all but the models in Python, which need Python 3.14.* Try next' quickstart 3.15.1
+expect 0 'building quickstart: faultline compare .* Try next' quickstart 3.15.1 yes
 
 expect 0 'Build files have been written' cmake -S "$tree" --preset dev -B "$work/preset"
 

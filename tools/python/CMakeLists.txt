@@ -1,11 +1,11 @@
 # The optional plug-in that runs models written in Python. Only this library links Python.
-# It is built for the Python of .venv, which tools/setup makes.
-set(Python3_EXECUTABLE ${CMAKE_SOURCE_DIR}/.venv/bin/python3)
+# tools/setup makes .venv with Python 3.14 if the machine has it.
+set(Python3_EXECUTABLE ${CMAKE_SOURCE_DIR}/.venv/bin/python3.14)
 find_package(Python3 3.14 QUIET COMPONENTS Interpreter Development.Embed)
 find_path(PYBIND11_HEADERS pybind11/pybind11.h HINTS ${Python3_SITELIB}/pybind11/include
           NO_DEFAULT_PATH NO_CACHE)
 if(NOT Python3_FOUND OR NOT PYBIND11_HEADERS OR FAULTLINE_FUZZ)
-  message(STATUS "No models in Python: they need tools/setup, and a Python with a shared library")
+  message(STATUS "No models in Python: they need tools/setup, and Python 3.14 with libpython")
   add_custom_target(python_bridge)
   return()
 endif()
