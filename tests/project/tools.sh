@@ -31,7 +31,8 @@ cat > mocked/mock <<'END'
 case ${0##*/} in
   jobs) echo "${JOBS:-${OMP_NUM_THREADS:-1}}" ;;
   ninja) printf '%s\n' {a,b}/Unity/unit.o "a.o: CXX_COMPILER" ;;
-  changed | cmake | lint) echo "${0##*/} $*" >> calls; echo a.cpp ;;
+  changed) [[ $* == --unchanged ]] && echo "${UNCHANGED:-}" && exit ;&
+  cmake | ctest | lint) echo "${0##*/} $*" >> calls; echo a.cpp ;;
   clang-*) echo "version ${0##*-}.0" ;;
 esac
 [[ ! "$0 $*" =~ ${KILL:-^$} ]] || kill "$PPID"
@@ -62,21 +63,31 @@ expect 1 'FAILED: tests, linters and lessons \(' ci KILL='lint js'
 expect 1 'FAILED: tests, linters and lessons \(' ci KILL='ctest --test-dir build '
 expect 1 'FAILED: build \(' ci FAIL='--build build '
 
+# A group of tests is left out only if its inputs are unchanged.
+expect 1 '^$' grep -e '-E [^ ]*.*tools/lab/' mocked/calls
+expect 0 'not run: lab .*not run: sanitizers .*all 14 steps passed' ci UNCHANGED='lab sanitizers'
+expect 0 '--quick\|tools/lab/\)' grep -e -E mocked/calls
+
 # g++ reads a unit if one of its sources has changed, or if it had warnings.
 expect 0 'headers a/Unity/unit.o $' grep gcc-quick mocked/calls
 echo warning > mocked/build-gcc-quick/b/Unity/unit.o.warnings
 expect 1 'FAILED: g\+\+ build \(' ci FAIL=b/Unity/unit.o
 
 mkdir -p mocked/build/Testing/Temporary
-printf 'SKIPPED: there is no %s\n' this that > mocked/build/Testing/Temporary/LastTest.log
+{ printf 'SKIPPED: there is no %s\n' this that
+  printf '1/3 Testing: %s\nTest time =  %s sec\n' slow 45.10 quick 0.20 'the slowest' 120.00
+} > mocked/build/Testing/Temporary/LastTest.log
+expect 0 'slowest tests, in seconds: +120 the slowest +45 slow SKIPPED' ci
 expect 0 'no that .*outside data: 2\. The data comes from .* 2 comparisons skipped' ci
 
-# The mark advances only if the tree is committed and both checks pass.
+# The mark advances only if the tree is committed and all checks pass.
 commit() { git add -A && git -c user.name=test -c user.email=test@localhost commit -qm "$1"; }
 expect 1 'FAILED: committed \(' tier --mark
 (cd mocked && echo calls > .gitignore && rm calls && commit mocks)
 expect 1 'FAILED: C\+\+ lint \(' tier --mark FAIL='lint --changed'
 expect 1 'FAILED: g\+\+ build \(' tier --mark FAIL='--build build-gcc'
+expect 1 'FAILED: tests, sanitized tests \(' tier --mark FAIL=ctest
+expect 1 'FAILED: all checks ran \(' tier --mark CHROMIUM=none
 expect 1 '^$' grep -e --mark mocked/calls
 expect 0 'Now commit' tier --mark
 expect 0 'changed --mark' cat mocked/calls
@@ -239,8 +250,12 @@ touch untracked.hpp
 expect 0 '^split.cpp untracked.hpp $' tools/lint --list cpp
 
 # A change reaches the files that include it. Without a mark that can be trusted, it reaches all.
-git init -q ../marked && cd ../marked && mkdir .ci sim plugin || exit 2
+git init -q ../marked && cd ../marked && mkdir .ci build cmake sim plugin || exit 2
 cp "$tree/.ci/changed" .ci
+echo build > .gitignore
+echo base.hpp > cmake/public_headers.txt
+compiled_with() { echo "[{\"command\": \"c++ $*\"}]" > build/compile_commands.json; }
+compiled_with -O2 -c /here/sim/top.cpp
 touch sim/{base.hpp,other.cpp}
 echo '#include "sim/base.hpp"' > sim/middle.hpp
 echo '#include "middle.hpp"' > sim/top.cpp
@@ -250,20 +265,27 @@ all='^plugin/mine.cpp sim/base.hpp sim/middle.hpp sim/other.cpp sim/top.cpp $'
 expect 0 "$all" .ci/changed
 .ci/changed --mark
 expect 0 '^$' .ci/changed
+expect 0 '^packages plug-ins lab sanitizers $' .ci/changed --unchanged
 echo '// changed' > sim/base.hpp
 commit second
 expect 0 '^plugin/mine.cpp sim/base.hpp sim/middle.hpp sim/top.cpp $' .ci/changed
+expect 0 '^packages lab sanitizers $' .ci/changed --unchanged
 .ci/changed --mark
 touch sim/new.cpp
 expect 0 '^sim/new.cpp $' .ci/changed
 rm sim/{new,other}.cpp
 expect 0 '^sim/top.cpp $' .ci/changed
 git checkout -q sim
-for file in .clang-tidy sim/CMakeLists.txt; do
-  touch "$file"
-  expect 0 "$all" .ci/changed
-  rm "$file"
-done
+touch .clang-tidy
+expect 0 "$all" .ci/changed
+expect 0 '^ $' .ci/changed --unchanged
+mv .clang-tidy cmake/new.cmake
+compiled_with -O2 -c /elsewhere/sim/top.cpp
+expect 0 '^$' .ci/changed
+expect 0 '^lab sanitizers $' .ci/changed --unchanged
+compiled_with -O1 -c /here/sim/top.cpp
+expect 0 "$all" .ci/changed
+compiled_with -O2 -c /here/sim/top.cpp
 expect 0 "$all" env CLANG_TIDY="echo 99.0.0" .ci/changed
 sed -i 's/^[0-9a-f]*/0123456789abcdef/' .ci/checked
 expect 0 "$all" .ci/changed
