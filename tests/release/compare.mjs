@@ -68,8 +68,6 @@ function namesIn(path) {
 
 /** @param {string[]} before @param {string[]} now @returns {string[]} */
 function lost(before, now) {
-  // The isolation level has replaced this setting, as upgrading.md says.
-  before = before.filter((name) => !/\/row_locks(=|$)/.test(name));
   const kept = new Set(now);
   return [...new Set(before)].filter((name) => !kept.has(name));
 }

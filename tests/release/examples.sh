@@ -24,7 +24,7 @@ fi
 ln -s "$here/../../scenarios" .
 cp "$here/../../docs/examples/import/traces.json.gz" traces.jsonl.gz
 cp "$here/shop.yaml" deployment.yaml
-cp "$here/review.json" .
+cp "$here"/{review,study,tenants,regional,operated}.json .
 tar -xf "$here"/*/examples.tar.xz || exit 2
 
 # example STATUS WORDS... [-- WORDS...]
@@ -120,7 +120,7 @@ example 0 init cdn+alb+app+memcached+dynamodb
 slow 0 lessons
 example 0 lessons thundering herd
 slow 0 lessons can a failover lose data
-slow 0 run cache/stampede
+slow 0 "what happens when a popular key expires?"
 example 0 run cache/write-back
 slow 0 run cache/write-back --load 2x
 slow 0 compare cap/quorum-cp cap/quorum-ap --out comparison --open
@@ -128,7 +128,6 @@ slow 0 compare cap/quorum-cp cap/quorum-ap --trials 20 -j 2
 serves lab cache/write-back
 
 # ---- docs/start ----------------------------------------------------------------------------------
-example 0 run docs/examples/web-stack.json -- "${light[@]}"
 slow 0 cap etcd cassandra:ONE --seeds 1
 example 0 lessons week 1
 slow 0 lessons --cards cards.txt
@@ -143,6 +142,8 @@ done
 slow 0 compare docs/tutorial/07-{cp,ap}.json
 slow 0 resilience docs/tutorial/09-nines.json
 slow 0 run docs/tutorial/10-bill.json --verbose
+timeouts=(--set api.pool_timeout=250ms --set api.timeout=500ms --set api.cache_timeout=100ms)
+slow 0 resilience docs/tutorial/10-bill.json "${timeouts[@]}"
 slow 0 explain docs/tutorial/04-pool.json -j 2
 slow 0 capacity docs/tutorial/10-bill.json -j 2
 slow 0 run docs/tutorial/06-replica.json --trials 20 -j 2
@@ -154,6 +155,7 @@ runs() { if [[ $mode == --quick ]]; then expect 0 validate "${@:2}"; else expect
 
 runs run docs/examples/catalog.json
 runs run docs/examples/catalog.json --crash cache@10s+10s --set api.pool_size=15
+runs run docs/examples/catalog.json --crash cache@10s+10s "${timeouts[@]}"
 slow 0 capacity docs/first-bill.json --where "latency.p99 < 10ms"
 slow 0 resilience docs/first-bill.json
 slow 0 run docs/first-bill.json --verbose
@@ -180,6 +182,12 @@ slow 0 plot cache --x entries=100,300,1000 --series eviction=lru,lfu,fifo --y hi
 slow 0 plot app+kafka+worker+postgres --change load=5x@10s+10s --x time --y backlog
 slow 0 plot lb+app --series lb.retries=0,3 --change load=4x@10s+5s --y goodput
 slow 0 plot lb+app+redis+postgres --x app.nodes=2..6 --y capacity
+slow 0 plot app:nodes=1,cores=1,work=2ms --x load=50/s,250/s,350/s,425/s,475/s --y p99 --against cpu
+slow 0 plot app:nodes=1,threads=16 --x load=500/s,900/s,1200/s,2000/s --series queue=10,5000 \
+  --duration 10s --y goodput
+slow 0 plot quorum:ap --regions 3 --keys 100 --x R=1..3 --series W=1..3 --y stale_reads
+slow 0 plot postgres:async postgres:sync --load 400/s --crash leader --x lag=100ms,500ms,1s \
+  --y lost_writes
 slow 0 compare cassandra:ONE cassandra:QUORUM --keys 10 --duration 5s --trials 10 --verbose
 slow 0 sweep cassandra:W=1 --vary R=1..3 --keys 10 --duration 5s --trials 5 --out quorums
 slow 0 frontier cassandra:W=1 --vary R=1..3 --keys 10 --duration 5s \
@@ -187,7 +195,6 @@ slow 0 frontier cassandra:W=1 --vary R=1..3 --keys 10 --duration 5s \
 slow 0 cap etcd cassandra:ONE redis --seeds 1
 slow 0 cap mongodb --variants
 runs run mongodb --crash leader
-runs run raft --partition minority
 runs run mongodb --pause leader@10s+3s
 slow 1 hunt redis --out redis-broken.json
 slow 1 run redis-broken.json
@@ -205,13 +212,22 @@ runs run postgres:synchronous --set read_from=followers --set lag=100ms \
   --pattern read-your-writes:50ms
 runs run cockroachdb --slow follower --load 300/s
 example 0 validate review.json
-slow 0 compare review.json --out review
+slow 1 compare review.json --out review
+slow 1 compare review --y p99,recovery_time --by region
+slow 0 "will more shards fix a hot key?"
+example 0 models cassandra
+rm mine.json
+example 0 init cdn+alb+app+memcached+dynamodb --out mine.json
+runs run mine.json
+example 0 init postgres:default --out default.json
+runs compare postgres mysql
+runs compare nginx haproxy
+runs compare postgres postgres:ttl=20 --crash leader
 runs run docs/examples/leader-crash.json
 example 0 init url-shortener --out shortener.json
 runs run mongodb --shards 4 --keys hot
 runs run mongodb --shards 4 --crash db.1/primary
 runs run mongodb --shards 4 --change shards=6
-slow 0 run postgres --crash leader --trials 5
 runs run cassandra --nodes 6 --regions 3 --load 2000/s --writes 10%
 runs run docs/first-bill.json --load 100/s --crash zone
 runs compare postgres postgres:synchronous --regions 3 --load 200/s --set lag=100ms \
@@ -220,7 +236,8 @@ runs compare raft:regions=2 raft:regions=3 --load 200/s --crash region
 
 # ---- docs/reference ------------------------------------------------------------------------------
 runs run kafka:acks=1 --load 100/s --pause leader@10s+20s
-runs compare postgres:repeatable_read mysql:repeatable_read --pattern lost-update
+runs compare postgres cockroachdb --pattern lost-update
+runs compare postgres:repeatable_read mysql:repeatable_read --pattern write-skew
 runs compare mongodb:w=1 mongodb:w=majority --partition minority
 slow 0 run etcd --trace-window 1.5s..2s --out window
 slow 0 plot mongodb etcd --partition minority --y read_availability,write_availability --series side
@@ -233,7 +250,11 @@ example 0 check result/history.jsonl --level all
 slow 0 hunt postgres --check convergence
 slow 0 compare postgres cockroachdb cassandra:LOCAL_QUORUM --regions 3 --load 100/s \
   --under partition=minority --under crash=region
-slow 0 compare review.json --out review.md
+slow 1 compare review.json --out review.md
+slow 1 compare review.json --y p99,recovery_time --by region,endpoint  # it sells nothing
+slow 1 compare review --y p50,lag --out latency.md
+example 0 validate study.json
+slow 0 run study.json --design sync --condition "leader crashes" --open
 runs compare etcd:nodes=3 etcd:nodes=5
 runs run postgres:read_from=followers --pattern monotonic-reads
 runs run cockroachdb --change shards=48 --set data_size=1TB
@@ -242,6 +263,18 @@ runs compare mongodb:shards=1 mongodb:shards=4 --pattern transfer
 slow 0 plot app+redis+postgres --x ttl=1s,10s,100s --y stale_reads,hit_ratio
 slow 0 plot postgres --x load=1000/s,10000/s,20000/s --y p50+p99 --legend typical,slow
 slow 0 plot postgres etcd --x load=1000/s,10000/s,20000/s --y p99 --against cpu
+slow 0 plot postgres:async postgres:sync --y lost_writes
+slow 0 "Kafka or RabbitMQ?"
+slow 1 run scenarios/cap/quorum-ap.json --set R=3 --set duration=30s
+runs run cockroachdb --change nodes=5
+runs run etcd --nodes 5 --change nodes=4
+runs run postgres --change leader=db/1
+runs run postgres:failover=none --regions 2 --crash region@10s+60s --change leader=us-west-2@30s
+runs run etcd --crash db/1@5s+60s --change nodes=3@20s
+runs run operated.json
+runs run tenants.json
+runs run regional.json
+slow 0 compare regional.json --y "p99 of pay in eu-west-1" --y "cpu of db"
 
 (( problems == 0 )) || exit 1
 echo "release examples: no problems"

@@ -35,6 +35,7 @@ led=(run "$here/plugin/hooks.json" "${frozen[@]}" --out result --no-report)
 expect 0 "${led[@]}" --trace --verbose
 grep UNMET out
 has Claims::is_proven 'r.services.db.guaranteed === "linearizable"'
+stores guarantee_assumes result.json "the frozen leader stays"
 has leader_elected 'r.events.some((each) => each.node === "db/0" && each.number === 7)'
 stores after_settle result.json "follows the frozen rules"
 stores is_stationary result.json "is steady"
@@ -60,6 +61,18 @@ stores lost_because result.json "frozen writes wait for nobody"
 expect 1 "${alone[@]}" --nodes 2  # has_one_leader_per_term
 expect 2 "${alone[@]}" --set '/workloads/clients/mix={"scan": 1}'
 warns "does not support scan"
+
+managed=(run frozen_managed "${frozen[@]}" --load 20/s --duration 8s --out result --no-report)
+expect 0 "${managed[@]}" --trace --change nodes=4@1s --change leader=db/1@2s --change nodes=3@3s \
+  --crash db/1@5s+2s --change leader=db/0@6s
+for call in "add 3" "hand-over 1" "leaving 3" "remove 3" "promotion 0"; do
+  stores Operable log.jsonl "frozen $call"
+done
+has join_progress 'r.diagnosis.sharding.db.reshardings[0].bytes === 4321'
+expect 2 "${managed[@]}" --change leader=db/2@2s
+warns "frozen witness"
+expect 0 "${managed[@]}" --set api_latency=300ms --set durability=write
+has FrontDoor 'r.workloads.clients.phases.all.latency.p50 > 0.3'
 
 expect 0 run "$here/plugin/overload.json" "${frozen[@]}" --out result --no-report
 says "upload slots"

@@ -18,14 +18,14 @@ source "$here/../support/asking.sh"
 # shellcheck source=tests/release/results.sh
 source "$here/results.sh"
 
-frozen=a087afff
-scenario_count=296
+frozen=a115e82f
+scenario_count=314
 # By the commit of each release: how its sweeps name their program.
 declare -A sweep_version=([5dcfb85]="0.1.0" [59d1e52]="0.1.0, revision 4"
                           [7cc195e3]="0.3.0, revision 8" [46eafd3d]="0.4.0, revision 22"
                           [717e6c6c]="0.5.0, revision 27" [bc7e1781]="0.6.0, revision 32"
                           [88df4c64]="0.7.0, revision 34" [e31d5155]="0.8.0, revision 36"
-                          [a087afff]="0.9.0, revision 40")
+                          [a087afff]="0.9.0, revision 40" [a115e82f]="0.10.0, revision 47")
 # The releases on which --quick runs each check. The oldest stored folders of a kind differ most
 # from today's.
 declare -A sample=([reproduce]="5dcfb85 7cc195e3 $frozen" [sweeps]=5dcfb85 [reports]=7cc195e3
@@ -86,7 +86,8 @@ check_keys_and_columns() {
               large explanation resilience nines.json web.stream window progress.jsonl \
               lab.json cap cluster driver slides.txt what-if versus backlog.json plots charts \
               drawn.txt hunt.json patterns.json starters.txt chain isolation monotonic tombstones \
-              lock resized named changed study paths resharded geographic; do
+              lock resized named changed study rows.csv paths resharded geographic tenants \
+              regional operated; do
     pairs+=("$1/$name" "new/$name")
   done
   while read -r services; do  # the metrics of each model
@@ -94,12 +95,6 @@ check_keys_and_columns() {
     "$faultline" run "$stored" --json --no-reruns > "$stored.now.json"
     pairs+=("$services" "$stored.now.json")
   done < <(find "$1/scenarios" -name '*.services.json')
-  # So few requests have paths only by chance. The folder `paths` has the same keys.
-  edit "$1/versus/leader_follower-ap/result.json" 'delete j.diagnosis.paths'
-  edit "$1/versus/leader_follower-ap/findings.json" \
-    'j.page.tables = j.page.tables.filter((each) => each.id !== "paths")'
-  # The apply threads of a replica are no bottleneck. Other results have the key of a pool.
-  edit "$1/driver/result.json" 'Object.values(j.bottlenecks).flat().forEach((b) => delete b.pool)'
   kept keys "${pairs[@]}"
   local columns="SELECT t.name, c.cid, c.name FROM sqlite_master t, pragma_table_info(t.name) c
                  UNION SELECT 'sweep', 'row', name FROM sweep
@@ -140,7 +135,7 @@ check_reproduce() {
   fi
   for name in run web printed.json trials comparison design large partial changed cluster driver \
               what-if versus chain isolation monotonic tombstones lock resized paths resharded \
-              geographic; do
+              geographic tenants regional operated; do
     [[ ! -e $1/$name ]] || reproduces "$1/$name"
   done
   reproduces "$1/sweep" --run 3
@@ -226,18 +221,8 @@ check_import() {
 check_questions() {
   local file words
   mkdir "$1"/{written,asked}
-  # A typed fault now keeps the expectations of its file.
-  edit "$1/questions/19.json" 'j.expect = [{metric: "operations", of: "clients", above: 10}]'
-  # The lock pattern sets what were the defaults of an application.
-  edit "$1/questions/37.json" \
-    'Object.assign(j.services.app, {timeout: "500ms", client: "failover"})'
-  # The patterns of transactions give MongoDB the think time of other stores.
-  edit "$1/questions/39.json" 'j.services.db.think = "20ms"'
   for file in "$1"/questions/*.json; do
     file=${file##*/}
-    # The release wrote its latency between zones into the file, which was twice today's.
-    sed -i 's/0.88ms, 1.08ms/0.44ms, 0.54ms/; s/1ms + exponential(2ms)/0.5ms + exponential(1ms)/' \
-      "$1/questions/$file"
     read -ra words < <(sed -n "${file%.json}p" "$here/questions.txt")
     expect 0 run "$1/questions/$file" --json --no-reruns
     mv out "$1/written/$file"
@@ -267,7 +252,7 @@ check_plots() {
 }
 
 # A hunt's scenarios still run, though a correction may remove the violation. A new hunt injects the
-# same kind of fault. It replaces its own file, but not an old one, which has no digest.
+# same kind of fault. It replaces the old file, which has its digest.
 check_hunts() {
   local file kind
   for file in "$1"/hunts/*.json; do
@@ -277,9 +262,13 @@ check_hunts() {
   for kind in power_loss=unsynced_lost restart=crash delay=link duplicate=duplication; do
     grep -qF "\"${kind#*=}\"" "new/hunts/${kind%=*}.json" || complain "hunt injects no ${kind%=*}"
   done
-  expect 2 hunt quorum:ap --out "$1/hunts/restart.json"
-  warns "is in the way"
-  hunt_with restart new/hunts/restart.json
+  hunt_with restart "$1/hunts/restart.json"
+}
+
+# A stored study gives the same rows, without new runs.
+check_study() {
+  study_rows "$1" "$1/rows-again.csv"
+  kept values "$1"/rows{,-again}.csv
 }
 
 mkdir new
@@ -289,7 +278,7 @@ for release in "${!sweep_version[@]}"; do
   mkdir "$release"
   for archive in "$here/$release"/*.tar.xz; do tar -xf "$archive" -C "$release" || exit 2; done
 done
-for check in scenarios_and_flags lessons keys_and_columns questions hunts; do
+for check in scenarios_and_flags lessons keys_and_columns questions hunts study; do
   "check_$check" "$frozen"
 done
 for release in "${!sweep_version[@]}"; do

@@ -49,10 +49,14 @@ hunt_with() {
     --max-shrink-runs 0 --out "$2"
 }
 
+# study_rows FOLDER TO: other rows of the study in FOLDER, without new runs. It misses an objective.
+study_rows() { expect 1 compare "$1/study" --y p50,recovery_time --by region --out "$2"; }
+
 # write_results FOLDER SWEPT: SWEPT is the path of a copy of store.json, for the sweeps.
 write_results() {
   local to=$1 swept=$2 task format
   cp "${here:?}"/{store,web,shop,server,pool,single,cluster,driver}.json "$here/shop.yaml" .
+  cp "$here"/{objectives,tenants,regional}.json .
   sed 's/"name": "store"/"name": "strict"/
        s/"read_quorum": 1/"read_quorum": 3, "write_versions": "quorum"/' store.json > strict.json
   expect 0 schema
@@ -150,14 +154,20 @@ write_results() {
   expect 0 sweep "$swept" --vary R=1,2 --trials 1 --no-report --out "$to/named"
   expect 0 plot cache/write-back --out "$to/charts/lesson.csv"
 
-  expect 0 compare etcd:nodes={3,5} --load 20/s --duration 8s --under crash=2@3s+3s \
-    --out "$to/study"
+  expect 1 compare objectives.json --out "$to/study"
+  study_rows "$to" "$to/rows.csv"
   expect 0 run cockroachdb --slow follower@2s+2s --load 100/s "${brief[@]}" --out "$to/paths"
   expect 0 run mongodb --shards 2 --change shards=3@1s --set data_size=1GB --load 20/s \
     "${brief[@]}" --out "$to/resharded"
   expect 0 run cockroachdb:partitioner=geographic --regions 3 --set away=10% --load 20/s \
     "${brief[@]}" --out "$to/geographic"
   expect 0 plot postgres --x load=10/s,20/s --y p50+p99 --duration 4s --out "$to/charts/panel.csv"
+
+  expect 0 run tenants.json --set changes.0.at=1s --set data_size=1MB --load 50/s "${brief[@]}" \
+    --out "$to/tenants"
+  expect 0 run regional.json --load 15/s "${brief[@]}" --out "$to/regional"
+  expect 0 run postgres --change nodes=4@1s --change leader=db/1@3s --set data_size=1MB \
+    --load 20/s --duration 8s --no-report --no-history --out "$to/operated"
 
   (cd "$to" && find . -name '*.html' -o -name '*.svg' -o -name '*.vl.json') | sort > drawn.txt
   mv drawn.txt "$to"

@@ -8,7 +8,10 @@
 #include <string>
 
 #include <faultline/components/replication/leader_group.hpp>
+#include <faultline/model/durable.hpp>
+#include <faultline/model/front_door.hpp>
 #include <faultline/model/invariants.hpp>
+#include <faultline/model/operable.hpp>
 #include <faultline/model/plugin.hpp>
 #include <faultline/model/resource.hpp>
 #include <faultline/model/store_node.hpp>
@@ -71,6 +74,9 @@ struct Led : StoreNode<Led>, GroupMember, Invariants {
         boolean("needs_all", &Parameters::needs_all, "a node that is down breaks the invariant"),
         boolean("throws", &Parameters::throws, "a request fails the model")};
     return table;
+  }
+  static void settle(Parameters&, const ServiceView&, Settlement& settlement) {
+    settlement.guarantee_assumes = {{"frozen", "the frozen leader stays"}};
   }
   static bool is_stationary(const Parameters& parameters) { return parameters.reads == 1; }
   static Claims claims(const Parameters&, const ServiceView&) { return {.is_proven = true}; }
@@ -180,6 +186,68 @@ struct Alone : StoreNode<Alone>, Invariants {
   bool has_one_leader_per_term() const override { return nodes().size() == 2; }
 };
 
+// ---- a store without data that can be operated, or has a front door -----------------------------
+
+struct Lead {
+  static constexpr std::string_view name = "lead";
+  using Reply = void;
+  std::uint64_t term = 0;
+};
+
+/// Node 0 leads at first. Each call of the operator leaves a line in the log.
+struct Managed : StoreNode<Managed>, Operable {
+  static constexpr std::string_view name = "frozen_managed";
+  using Implements = Interfaces<Operable>;
+  struct Parameters : StoreNode::Parameters {
+    FrontDoor front_door;
+    Durability durability = Durability::fsync;
+  };
+  static const ParameterTable<Parameters>& parameters() {
+    static const ParameterTable<Parameters> table{
+        durability_choice(&Parameters::durability, "what a write survives"),
+        included(&Parameters::front_door, front_door_parameters())};
+    return table;
+  }
+  using StoreNode::StoreNode;
+
+  void start() override {
+    if (context_.number() == 0) term_ = 1;
+  }
+  Task<Response> serve(Request request) override {
+    co_return request.reads() ? found(nil, 0) : succeeded();
+  }
+  void on(EndpointId, Lead lead) { term_ = lead.term; }
+  Gauges gauges() const override { return {.leads = term_.has_value()}; }
+  void reconfigure() override {
+    if (context_.service().roster[context_.number()] == MemberState::leaving)
+      context_.log("frozen leaving", context_.number());
+  }
+
+  std::optional<std::uint64_t> leading_term() const override { return term_; }
+  bool add_member(std::uint32_t number) override {
+    context_.log("frozen add", number);
+    return true;
+  }
+  bool remove_member(std::uint32_t number) override {
+    context_.log("frozen remove", number);
+    return true;
+  }
+  void hand_over_to(std::uint32_t number) override {
+    context_.log("frozen hand-over", number);
+    tell(nodes()[number], Lead{term_.value_or(0) + 1});
+    term_.reset();
+  }
+  bool promote() override {
+    context_.log("frozen promotion", context_.number());
+    term_ = 100;
+    return true;
+  }
+  JoinProgress join_progress() const override { return {.copied = 4321, .total = 4321}; }
+
+ private:
+  std::optional<std::uint64_t> term_;
+};
+
 // ---- a server without data: a resource and a reason ---------------------------------------------
 
 constexpr ResourceKind slots{"frozen_slots", "upload slots", resources::pool, "max_uploads"};
@@ -231,8 +299,13 @@ struct Rules : ScenarioRules {
     if (service.model->stationary(service.parameters.get()))
       service.notes.emplace_back("is steady");
   }
+  std::optional<std::string> refuse_leader(const ServiceSettings& service, const ServiceView&,
+                                           std::uint32_t number) const override {
+    if (service.model != &model<Managed>() || number != 2) return std::nullopt;
+    return "it is a frozen witness";
+  }
 };
 
 }  // namespace frozen
 
-FAULTLINE_PLUGIN(frozen::Led, frozen::Alone, frozen::Server, frozen::Rules)
+FAULTLINE_PLUGIN(frozen::Led, frozen::Alone, frozen::Managed, frozen::Server, frozen::Rules)
