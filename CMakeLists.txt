@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 4.4)
-project(faultline VERSION 0.10.0 LANGUAGES CXX
+project(faultline VERSION 0.11.0 LANGUAGES CXX
         DESCRIPTION "Discrete-event simulator of distributed systems on SimGrid")
 
 set(CMAKE_CXX_STANDARD 23)

@@ -11,7 +11,7 @@
 
 namespace faultline {
 
-inline constexpr const char* version = "0.10.0";
+inline constexpr const char* version = "0.11.0";
 inline constexpr const char* compiler =
 #ifdef __clang__
     "clang " __clang_version__;
