@@ -45,7 +45,8 @@ for tool in bin/{cmake,ctest,ninja,shellcheck,clang-format-14,clang-tidy-22} \
   ln -s "$work/mocked/mock" "mocked/$tool"
 done
 cp "$tree/tools/test" mocked/tools
-touch mocked/a.cpp
+mkdir -p mocked/build/tools/lib/faultline
+touch mocked/{a.cpp,build/tools/lib/faultline/python_bridge.so}
 for name in a b; do
   mkdir -p "mocked/build-gcc-quick/$name/Unity"
   echo "#include \"$work/mocked/$name.cpp\"" > "mocked/build-gcc-quick/$name/Unity/unit"

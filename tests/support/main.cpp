@@ -51,11 +51,14 @@ bool passes_in_fork(doctest::Context& context, int number) {
 }  // namespace
 
 int main(int argc, char** argv) {
+  {
+    doctest::Context counting(argc, argv);
+    if (counting.shouldExit()) return counting.run();
+    const char* const flag = "--count";
+    counting.applyCommandLine(1, &flag);
+    counting.run();
+  }
   doctest::Context context(argc, argv);
-  if (context.shouldExit()) return context.run();
-  context.setOption("count", true);
-  context.run();
-  context.setOption("count", false);
   context.setOption("minimal", true);
   bool passed = cases > 0;
   for (int number = 1; number < cases; ++number) passed &= passes_in_fork(context, number);

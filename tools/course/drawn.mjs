@@ -5,7 +5,7 @@ import {join, relative} from 'node:path';
 import {digestOf, digestOfFiles} from './simulate.mjs';
 
 const root = join(import.meta.dirname, '../..');
-const record = process.env.FAULTLINE_DRAWN ?? join(root, '.ci/drawn.json'); // tests name another
+const record = process.env.FAULTLINE_DRAWN ?? join(root, '.ci/drawn.json');
 const tree = join(record, '../..');
 const stored = readFileSync(record, 'utf8');
 /** @type {Record<string, string>} */
