@@ -332,7 +332,8 @@ class ParameterTable final : public detail::AnyTable {
     }
   }
 
-  const std::vector<detail::AnyParameter>& lines() const { return lines_; }
+  /// Its lines, for another table of the same struct.
+  ParameterLines<T> lines() const { return ParameterLines<T>(lines_); }
 };
 
 /// All lines of `table`, for a struct that has what they describe as a member: settings that many

@@ -1,6 +1,7 @@
 // What the typed records of a summary are made of. record_json.hpp reads and writes them.
 #pragma once
 
+#include <algorithm>
 #include <cmath>
 #include <concepts>
 #include <limits>

@@ -15,6 +15,7 @@
 // coordinator.cpp has the clients' side, and data_node.cpp that of the shards.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <memory>

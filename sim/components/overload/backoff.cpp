@@ -8,7 +8,7 @@ const ParameterTable<RetrySettings>& retry_parameters() {
   static const ParameterTable<RetrySettings> table{
       integer("attempts", &RetrySettings::attempts, "maximum attempts, including the first")
           .between(1, 100),
-      ParameterLines<RetrySettings>(backoff_parameters().lines()),
+      backoff_parameters().lines(),
   };
   return table;
 }

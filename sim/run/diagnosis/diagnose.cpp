@@ -85,10 +85,10 @@ class Diagnostician {
     std::vector<Episode> all = ranked_episodes();
     if (attributor != nullptr && test_rivals(all, *attributor)) all = ranked_episodes();
 
+    std::size_t omitted = 0;
     for (Episode& episode : all) {
       if (diagnosis_.episodes.size() == max_episodes) {
-        diagnosis_.record.episodes_omitted.value =
-            diagnosis_.record.episodes_omitted.value_or(0) + 1;
+        diagnosis_.record.episodes_omitted = ++omitted;
         continue;
       }
       if (is_noise_whatever_its_cause(episode)) continue;

@@ -56,7 +56,7 @@ const ParameterTable<Lifecycle>& pace() {
 
 const ParameterTable<Lifecycle>& lifecycle() {
   static const ParameterTable<Lifecycle> table{
-      ParameterLines<Lifecycle>(pace().lines()),
+      pace().lines(),
       duration("cold_for", &Lifecycle::cold_for,
                "how long a node is slower after a start or restart during the run"),
       number("cold_factor", &Lifecycle::cold_factor, Unit::none,

@@ -305,7 +305,7 @@ const ParameterTable<ServiceFaultOptions>& tables::delay_fault() {
                    "added to a request before its node starts on it (Istio: fixedDelay)"),
       number("share", &ServiceFaultOptions::share, Unit::fraction,
              "fraction of the requests that are delayed; all by default"),
-      ParameterLines<ServiceFaultOptions>(request_filters().lines()),
+      request_filters().lines(),
   };
   return table;
 }
@@ -314,7 +314,7 @@ const ParameterTable<ServiceFaultOptions>& tables::abort_fault() {
   static const ParameterTable<ServiceFaultOptions> table{
       number("error_rate", &ServiceFaultOptions::error_rate, Unit::fraction,
              "fraction of the requests that fail as unavailable, and have no effect"),
-      ParameterLines<ServiceFaultOptions>(request_filters().lines()),
+      request_filters().lines(),
   };
   return table;
 }

@@ -160,18 +160,17 @@ const ParameterTable<WorkloadSettings>& workload() {
 
 const ParameterTable<WorkloadSettings>& typed_workload(bool passive) {
   const auto lines_named = [](std::initializer_list<std::string_view> names) {
-    auto lines = workload().lines();
-    std::erase_if(lines, [&](const auto& line) {
+    ParameterLines<WorkloadSettings> part = workload().lines();
+    std::erase_if(part.lines, [&](const auto& line) {
       return std::find(names.begin(), names.end(), line.info.name) == names.end();
     });
-    return ParameterLines<WorkloadSettings>(lines);
+    return part;
   };
   static const ParameterTable<WorkloadSettings> common{
       lines_named({"target", "sessions", "contact", "max_operations"})};
   static const ParameterTable<WorkloadSettings> calling{
-      ParameterLines<WorkloadSettings>(common.lines()),
-      lines_named(
-          {"timeout", "retry_budget", "client", "hedge_after", "max_sessions", "criticality"})};
+      common.lines(), lines_named({"timeout", "retry_budget", "client", "hedge_after",
+                                   "max_sessions", "criticality"})};
   return passive ? common : calling;
 }
 
