@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "sim/components/replication/majority.hpp"
+
 namespace faultline::multi_paxos {
 
 std::vector<Value> Durable::unapplied_writes() const {
