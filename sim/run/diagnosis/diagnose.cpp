@@ -22,7 +22,6 @@
 #include "sim/run/diagnosis/symptoms.hpp"
 #include "sim/run/diagnosis/triggers.hpp"
 #include "sim/run/metrics/own_writes.hpp"
-#include "sim/run/result/diagnosis_json.hpp"
 
 namespace faultline {
 namespace {
@@ -184,7 +183,7 @@ class Diagnostician {
       if (limit && (limit->usage.capacity == 0 || !limit->usage.saturated())) limit.reset();
     }
     bottleneck_ = limit;
-    if (limit) diagnosis_.record.bottleneck.emplace(record_of(run_, *limit)).load = load_in(time);
+    if (limit) diagnosis_.bottleneck = {*limit, time, load_in(time)};
   }
 
   double load_in(TimeWindow time) const {
@@ -214,9 +213,8 @@ class Diagnostician {
       std::vector<TracedOperation> aborted = ledger().operations(workload, {&all, 1});
       std::erase_if(aborted,
                     [&](const TracedOperation& each) { return !is_conflict(each.operation); });
-      diagnosis_.record.conflicts.push_back(
-          {scenario_.workloads[workload].name, count,
-           record_of(run_, commonest_verdict(ledger(), aborted))});
+      diagnosis_.record.conflicts.push_back({scenario_.workloads[workload].name, count, {}});
+      diagnosis_.verdicts.push_back(commonest_verdict(ledger(), aborted));
     }
   }
 
@@ -244,11 +242,7 @@ class Diagnostician {
         if (usage.key.of != no_owner && usage.key.of >= scenario_.services.size()) continue;
         if (level(usage) > highest) {
           highest = level(usage);
-          summary::Limit& busiest =
-              diagnosis_.record.busiest.emplace(record_of(run_, Limit{usage}));
-          busiest.from = seconds(time.from);
-          busiest.until = seconds(time.to);
-          busiest.load = load_in(time);
+          diagnosis_.busiest = {Limit{usage}, time, load_in(time)};
         }
       }
     }
@@ -561,7 +555,7 @@ class Diagnostician {
     const auto count = static_cast<std::uint64_t>(
         std::count(evidence_.stale.begin(), evidence_.stale.end(), true));
     if (const auto source = find_stale_source(evidence_, ledger(), workload, {&all, 1}, count))
-      diagnosis_.record.stale[run_.history().workloads[workload]] = record_of(run_, *source);
+      diagnosis_.stale.emplace_back(run_.history().workloads[workload], *source);
   }
 
   const Evidence& evidence_;

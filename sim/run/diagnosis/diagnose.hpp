@@ -13,11 +13,19 @@ struct Attributor {
   virtual void attribute(const Run& run, std::span<Episode> episodes) = 0;
 };
 
-/// A diagnosis whose episodes and paths add_diagnosis() has yet to put into its record.
+/// A diagnosis whose other members add_diagnosis() has yet to put into its record.
 struct Diagnosed {
+  struct LimitAtLoad {
+    Limit limit;
+    TimeWindow time;
+    double load = 0;  ///< requests per second
+  };
   summary::Diagnosis record;
   std::vector<Episode> episodes;  ///< The worst come first.
   std::optional<RequestPaths> paths;
+  std::optional<LimitAtLoad> bottleneck, busiest;
+  std::vector<std::optional<Delay>> verdicts;              ///< one for each of record.conflicts
+  std::vector<std::pair<std::string, StaleSource>> stale;  ///< by workload
 };
 
 /// Without an `attributor`, rivals stay untested.

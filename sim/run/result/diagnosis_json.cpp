@@ -61,6 +61,18 @@ class DiagnosisWriter {
 
   summary::Diagnosis diagnosis(const Diagnosed& found, const Json& result) const {
     summary::Diagnosis record = found.record;
+    if (const auto& at = found.bottleneck)
+      record.bottleneck.emplace(limit(at->limit)).load = at->load;
+    if (const auto& at = found.busiest) {
+      summary::Limit& busiest = record.busiest.emplace(limit(at->limit));
+      busiest.from = seconds(at->time.from);
+      busiest.until = seconds(at->time.to);
+      busiest.load = at->load;
+    }
+    for (std::size_t i = 0; i < found.verdicts.size(); ++i)
+      record.conflicts[i].verdict = delay(found.verdicts[i]);
+    for (const auto& [workload, source] : found.stale)
+      record.stale[workload] = stale_source(source);
     for (const Episode& each : found.episodes) record.episodes.push_back(episode(each, result));
     if (found.paths) record.paths = paths(*found.paths);
     record.events = events(find_events(run_));
@@ -484,18 +496,6 @@ class DiagnosisWriter {
 };
 
 }  // namespace
-
-summary::Limit record_of(const Run& run, const Limit& limit) {
-  return DiagnosisWriter(run).limit(limit);
-}
-
-summary::Delay record_of(const Run& run, const std::optional<Delay>& delay) {
-  return DiagnosisWriter(run).delay(delay);
-}
-
-summary::StaleSource record_of(const Run& run, const StaleSource& source) {
-  return DiagnosisWriter(run).stale_source(source);
-}
 
 void add_diagnosis(const Run& run, const Diagnosed& diagnosis, Analysis& analysis) {
   const summary::Diagnosis record = DiagnosisWriter(run).diagnosis(diagnosis, analysis.result);

@@ -6,10 +6,6 @@
 
 namespace faultline {
 
-summary::Limit record_of(const Run& run, const Limit& limit);
-summary::Delay record_of(const Run& run, const std::optional<Delay>& delay);
-summary::StaleSource record_of(const Run& run, const StaleSource& source);
-
 /// Adds `diagnosis`, and the outages that hit only some keys. The result must already have its
 /// workloads and its checks.
 void add_diagnosis(const Run& run, const Diagnosed& diagnosis, Analysis& analysis);
