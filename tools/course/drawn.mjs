@@ -1,8 +1,8 @@
 // Remembers what each picture was drawn from, so that it is drawn again only if that has changed.
-import {existsSync, readFileSync, writeFileSync} from 'node:fs';
+import {existsSync, globSync, readFileSync, writeFileSync} from 'node:fs';
 import {join, relative} from 'node:path';
 
-import {digestOf, digestOfFiles} from './simulate.mjs';
+import {portableDigest} from './simulate.mjs';
 
 const root = join(import.meta.dirname, '../..');
 const record = process.env.FAULTLINE_DRAWN ?? join(root, '.ci/drawn.json');
@@ -10,7 +10,8 @@ const tree = join(record, '../..');
 const stored = readFileSync(record, 'utf8');
 /** @type {Record<string, string>} */
 const digests = JSON.parse(stored);
-const code = digestOfFiles(root, 'tools/{course,report}/**/*.{mjs,js,json,css}');
+const sources = 'tools/{course,report}/**/*.{mjs,js,json,css}';
+let code = '';
 
 /**
  * @param {import('./page.mjs').Page} page
@@ -19,11 +20,18 @@ const code = digestOfFiles(root, 'tools/{course,report}/**/*.{mjs,js,json,css}')
  * @returns {{isCurrent: () => boolean, remember: (svg: string) => void}}
  */
 export function drawingOf(page, picture, outcomes) {
+  code ||= globSync(sources, {cwd: root, exclude: ['**/node_modules']})
+    .sort()
+    .reduce((sum, name) => portableDigest(sum + readFileSync(join(root, name), 'utf8')), '');
   const {kind, file} = picture;
   const runs = kind === 'plot' ? picture.plot.table.cells.map(({run}) => run) : picture.runs;
-  const results = runs.map(outcomes).map(({digest, folderDigest}) => [digest, folderDigest]);
+  const results = runs.map(outcomes).map((outcome) => {
+    // The directory is temporary, so its name differs in every run.
+    outcome.folderDigest ??= portableDigest(JSON.stringify({...outcome.folder, directory: ''}));
+    return [outcome.digest, outcome.folderDigest];
+  });
   /** @type {(svg: string) => string} */
-  const digest = (svg) => digestOf([code, page.lines, results, svg].join()).slice(0, 12);
+  const digest = (svg) => portableDigest([code, page.lines, results, svg].join()).slice(0, 12);
   const name = relative(tree, file);
   return {
     isCurrent: () => existsSync(file) && digests[name] === digest(readFileSync(file, 'utf8')),

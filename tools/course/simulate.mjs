@@ -1,7 +1,7 @@
 // Runs the faultline program.
 import {execFile, spawnSync} from 'node:child_process';
 import {hash} from 'node:crypto';
-import {globSync, mkdtempSync, readFileSync, rmSync} from 'node:fs';
+import {mkdtempSync, readFileSync, rmSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 
@@ -15,7 +15,7 @@ import {slowMark} from './words.mjs';
  * @typedef {object} Outcome
  * @property {Record<string, any>} result  what `faultline run --json` prints
  * @property {string} [digest]  of that output, as tests/project/course.py computes it
- * @property {string} [folderDigest]  of the files in the result folder
+ * @property {string} [folderDigest]  of `folder`, once drawingOf() has needed it
  * @property {any} [folder]  the result folder as tools/report reads it, if it was asked for
  * @property {{time: number, name: string, metric: string, value: number}[]} series
  * @typedef {(run: Run) => Outcome} Outcomes
@@ -66,19 +66,13 @@ export async function inTemporaryFolder(action) {
 }
 
 /** @type {(text: string) => string} It leaves out what depends on the machine. */
-export const digestOf = (text) =>
+export const portableDigest = (text) =>
   hash('sha1', text.replaceAll(/"wall_seconds": *[-+.0-9eE]+|"compiler": *"[^"]*"/g, ''));
-
-/** @type {(cwd: string, pattern: string) => string} */
-export const digestOfFiles = (cwd, pattern) =>
-  globSync(pattern, {cwd, exclude: ['**/node_modules']})
-    .sort()
-    .reduce((sum, name) => digestOf(sum + readFileSync(join(cwd, name), 'utf8')), '');
 
 /** @type {(printed: string) => Outcome} */
 const outcomeOf = (printed) => ({
   result: JSON.parse(printed),
-  digest: digestOf(printed),
+  digest: portableDigest(printed),
   series: [],
 });
 
@@ -95,8 +89,7 @@ async function simulate(program, run, withFolder) {
   return inTemporaryFolder(async (out) => {
     const outcome = outcomeOf(await execute(program, [...command, '--out', out]));
     const folder = {...readRun(out), facts: outcome.result.facts, page: outcome.result.page};
-    const folderDigest = digestOfFiles(out, '*.{json,csv}');
-    return {...outcome, folder, folderDigest, series: folder.series};
+    return {...outcome, folder, series: folder.series};
   });
 }
 
