@@ -32,6 +32,7 @@ set(sampled
     plugin/plugin.sh
     properties/agreement.py
     properties/chains.py
+    properties/client_laws.py
     properties/one_name.py
     release/examples.sh
     release/release.sh
