@@ -1,5 +1,5 @@
 # Data files that become part of the program: the tables of measured latencies, the price list, the
-# built-in metrics, the models' cures, and the names and presets of real systems.
+# built-in metrics, the models' cures, and the names, presets and drivers of real systems.
 file(GLOB latency_tables CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/sim/scenario/topology/latency/*.csv)
 set(tables "")
 foreach(path ${latency_tables})
@@ -31,6 +31,8 @@ set(price_file ${CMAKE_SOURCE_DIR}/sim/scenario/prices/aws.json)
 file(READ ${price_file} prices)
 set(name_file ${CMAKE_SOURCE_DIR}/sim/scenario/presets/names.json)
 file(READ ${name_file} real_names)
+set(driver_file ${CMAKE_SOURCE_DIR}/presets/drivers/drivers.json)
+file(READ ${driver_file} drivers)
 set(metric_file ${CMAKE_SOURCE_DIR}/tools/report/metrics.json)
 file(READ ${metric_file} metrics)
 
@@ -47,6 +49,8 @@ extern const std::string_view builtin_metric_table;
 const std::string_view builtin_metric_table = R"JSON(@metrics@)JSON";
 extern const std::string_view name_table;
 const std::string_view name_table = R"JSON(@real_names@)JSON";
+extern const std::string_view driver_table;
+const std::string_view driver_table = R"JSON(@drivers@)JSON";
 extern const std::string_view cure_table;
 const std::string_view cure_table = R"JSON({@cures@})JSON";
 }
@@ -59,4 +63,5 @@ target_sources(faultline_scenario PRIVATE ${embedded_data})
 set_source_files_properties(${embedded_data} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${latency_tables} ${preset_files}
                                                                ${price_file} ${metric_file}
+                                                               ${driver_file}
                                                                ${cure_files} ${name_file})

@@ -33,7 +33,7 @@ faultline_library(scenario READER SOURCES ${reading} ${cold} EXCEPT ${strict_jso
 include(${CMAKE_SOURCE_DIR}/cmake/embedded_data.cmake)
 
 # These take no longer for a run with more operations, or do little for each.
-set(diagnosis diagnose limits loss_cause reasons reigns staged_surge triggers)
+set(diagnosis diagnose limits loss_cause reasons reigns staged_surge stayed_down triggers)
 set(result architecture bottleneck cause_wording caveats consistency diagnosis_json expectations
            extrapolation fault_effects frames guarantees manifest monitor_json partial query_figures
            replica_views result service_usage services_json sharding timeline usage_figures

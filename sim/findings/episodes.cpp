@@ -8,6 +8,18 @@ using summary::Event;
 
 bool has_setting(const Event& event) { return !event.setting.empty(); }
 
+Sentences stayed_down_text(const summary::StayedDown& of) {
+  const Sentences text =
+      fmt::format("{} {}, but {} stayed down with {}: {}.", of.store,
+                  of.store_outage > 0 ? "was back after " + wording::duration(of.store_outage)
+                                      : "had other nodes",
+                  of.service, of.driver, of.because);
+  if (!of.cured_outage.known()) return text;
+  if (!of.is_cured) return text + fmt::format("It stays down even with {}.", of.cure);
+  return text +
+         fmt::format("With {}, the outage lasts {}.", of.cure, wording::duration(of.cured_outage));
+}
+
 class EpisodeWording {
  public:
   EpisodeWording(const Episode& episode, bool several)
@@ -95,6 +107,11 @@ class EpisodeWording {
 
   /// Only --verbose has the smaller causes, and a recovery for which there is no room.
   void add_cause(Finding& found) const {
+    if (episode_.stayed_down) {
+      found.cause = stayed_down_text(*episode_.stayed_down);
+      found.aside = "In full: " + reasons_ + ".";
+      return;
+    }
     if (reasons_.empty()) {
       found.cause = cause_without_limit(episode_.rise ? "The slow requests" : "They");
       return;

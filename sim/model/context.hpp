@@ -38,7 +38,7 @@ std::string name_of_copy(const std::string& service, std::uint32_t copies, std::
 
 struct FrontDoor;
 struct KeyLayout;
-struct LibrarySettings;
+struct ClientPolicy;
 struct ResolverSettings;
 
 /// A service that stands behind another, as the nodes in front know it.
@@ -78,13 +78,16 @@ struct Upstream {
   /// Of `keeper`. Null before there are nodes, and if there is no keeper.
   ChangeFeed* change_feed = nullptr;
   /// The usual client library of its preset. Null if it has none, and for several copies.
-  const LibrarySettings* library = nullptr;
+  const ClientPolicy* library = nullptr;
   // As in ServiceView:
   std::optional<std::uint32_t> initial_size{};
   KeyLayout* layout = nullptr;
   const FrontDoor* front_door = nullptr;  ///< null unless it is a managed service
   /// It says which nodes serve, if changes set the members of a store. Otherwise it is null.
   const Deployment* members = nullptr;
+  /// Callers may name these drivers, and the first is an application's. It is null if there is
+  /// none.
+  const std::vector<ClientPolicy>* drivers = nullptr;
 
   /// One of them by itself.
   Upstream copy(std::uint32_t number) const;

@@ -238,6 +238,7 @@ Upstream Service::as_upstream() {
   if (copies() == 1) upstream.deployment = deployment_.get();
   if (settings_.members) upstream.members = deployment_.get();
   upstream.library = settings_.library;
+  upstream.drivers = settings_.drivers;
   upstream.initial_size = settings_.initial_size;
   upstream.layout = layout_.get();
   upstream.first_rows = &first_rows_;

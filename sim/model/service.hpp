@@ -38,10 +38,11 @@ class Service {
     Lifecycle lifecycle{};
     /// What nodes may run later, numbered from 1. Release 0 has `parameters`.
     std::vector<Release> releases{};
-    const LibrarySettings* library = nullptr;     ///< see Upstream
+    const ClientPolicy* library = nullptr;        ///< see Upstream
     std::optional<std::uint32_t> initial_size{};  ///< see ServiceView
     std::optional<std::size_t> members{};         ///< see Roster::initial()
     bool shares_hosts = false;  ///< Each replica group has a place on every host of the service.
+    const std::vector<ClientPolicy>* drivers = nullptr;  ///< see Upstream
   };
 
   /// Creates the nodes, down; random streams are named after them ("store/3").

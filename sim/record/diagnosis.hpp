@@ -231,6 +231,15 @@ struct StoppedNodes {
   static constexpr auto blanks = R"({"setting": ""})";
 };
 
+/// A service was down until the end of a fault, although its store was back.
+struct StayedDown {
+  std::string service, store, driver, because, cure;
+  Measured store_outage;
+  Measured cured_outage;  ///< A rerun with `cure` had this outage.
+  Flag is_cured;          ///< That outage ended before the fault did.
+  FAULTLINE_FIELDS(service, store, driver, because, cure, store_outage, cured_outage, is_cured)
+};
+
 /// A percentile of latency before the first fault, and in a later phase.
 struct Rise {
   std::string statistic{};  ///< It is "p50", "p90" or "p99".
@@ -266,6 +275,7 @@ struct Episode {
   std::optional<StaleSource> stale;
   std::optional<BlockedShards> shards;
   std::optional<StoppedNodes> stopped_nodes;
+  std::optional<StayedDown> stayed_down;
   std::optional<Fault> remedy;
   Flag ended_by_promotion;
   std::vector<SettingRef> settings;
@@ -284,7 +294,7 @@ struct Episode {
                    symptom, trigger, reasons, causes, limit, filled, delay, amplifier, events,
                    stale, shards, stopped_nodes, remedy, settings, assumes, rests_on, guesses,
                    hot_partition, run_has_faults, outage_elsewhere, hit_other_kinds, from_start,
-                   wasted, rise, ended_by_promotion)
+                   wasted, rise, ended_by_promotion, stayed_down)
   static constexpr auto blanks = R"({"ongoing": false, "metastable": false, "trigger": null,
       "reasons": [], "limit": null, "delay": null, "amplifier": null, "events": [], "stale": null,
       "settings": []})";

@@ -115,11 +115,11 @@ void Run::build_services() {
   for (const ServiceSettings& settings : scenario_.services) {
     services_.push_back(std::make_unique<Service>(
         world_, simulation_->topology(),
-        Service::Settings{settings.name, settings.model, settings.parameters, settings.hosts,
-                          settings.copies, journaled, settings.spare, settings.surge,
-                          settings.lifecycle, settings.releases, settings.library,
-                          settings.initial_size, settings.members,
-                          settings.shards_share_process && settings.is_cluster()}));
+        Service::Settings{
+            settings.name, settings.model, settings.parameters, settings.hosts, settings.copies,
+            journaled, settings.spare, settings.surge, settings.lifecycle, settings.releases,
+            settings.library, settings.initial_size, settings.members,
+            settings.shards_share_process && settings.is_cluster(), settings.drivers.get()}));
     services.push_back(services_.back().get());
   }
   std::vector<const Service*> keepers;

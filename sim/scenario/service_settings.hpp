@@ -32,7 +32,8 @@ struct ServiceSettings : Conduct {
   std::size_t surge = 0;
   Lifecycle lifecycle{};
   std::vector<Release> releases{};
-  const LibrarySettings* library = nullptr;
+  const ClientPolicy* library = nullptr;
+  std::shared_ptr<const std::vector<ClientPolicy>> drivers{};
   /// What an answer about its failover takes for granted; each is a noun phrase.
   std::vector<std::string> failover_assumptions{};
   std::string client_assumption{};              ///< This one of them does not hold for a driver.

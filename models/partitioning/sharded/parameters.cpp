@@ -398,6 +398,9 @@ const ParameterTable<Parameters>& Sharded::parameters() {
           "leader_timeout", &Parameters::leader_timeout,
           "how long a router holds a request while its shard has no leader, without using up "
           "a retry; by default it does not"),
+      integer("conflict_retries", &Parameters::conflict_retries,
+              "how often a router itself repeats an aborted transaction that came as one request")
+          .between(0, 1000),
       boolean("keep_deadline", &Parameters::keep_deadline,
               "a router waits for a shard as long as its caller does, and `timeout` applies only "
               "to rebalancing and the shard map; on with `shards`, unless `router_timeout` is set"),
@@ -408,9 +411,7 @@ const ParameterTable<Parameters>& Sharded::parameters() {
 
 void Sharded::settle(Parameters& parameters, const ServiceView& service, Settlement& out) {
   settle_calls(parameters.call, out);
-  // A router that holds no requests follows redirects even to a dead leader, so it needs a limit.
-  if (!parameters.leader_timeout && !parameters.call.connect_timeout)
-    parameters.call.connect_timeout = parameters.check_timeout;
+  parameters.call.has_own_monitor = parameters.leader_timeout || parameters.check_timeout;
   out.weakens = how_it_weakens(parameters);
   parameters.resizes = !service.upstreams.empty() && service.upstreams.front().initial_size;
   for (UnfitParameter& one : unused_parameters(parameters.placement)) {

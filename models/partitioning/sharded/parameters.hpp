@@ -97,6 +97,7 @@ struct Parameters {
   std::optional<Duration> check_timeout;
   std::optional<Duration> leader_timeout;
   std::optional<bool> keep_deadline;
+  std::int64_t conflict_retries = 0;
   Moving moving;
   Balancing balancing;
   Flaw flaw = Flaw::none;

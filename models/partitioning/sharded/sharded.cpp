@@ -117,9 +117,9 @@ namespace {
 /// Where a salted key says which of its names it is; 0: the one that clients know.
 constexpr unsigned behind_all_keys = 54;
 
-Task<Response> call_leader(Caller& shard, Request request, CallOptions options, Duration limit) {
+Task<Response> call_leader(Caller& shard, Request request, CallOptions options) {
   RpcCall call(shard, request, options);
-  Response response = co_await call.hold_for_leader(limit);
+  Response response = co_await call;
   // A driver would take this error to be about the router, and stop using it for all shards.
   if (response.error == Error::not_leader) response.error = Error::unavailable;
   co_return response;
@@ -134,7 +134,8 @@ Task<Response> Sharded::call_shard(std::uint32_t shard, const Request& request) 
   CallOptions options = caller.usual_options();
   if (parameters_.keep_deadline == true) options.timeout = patience_for(request);
   if (!parameters_.leader_timeout) return caller.call(request, options);
-  return call_leader(caller, request, options, *parameters_.leader_timeout);
+  options.leader_timeout = *parameters_.leader_timeout;
+  return call_leader(caller, request, options);
 }
 
 /// Asks the shard that has the key.

@@ -32,10 +32,18 @@ bool is_refusal(const Response& answer) { return answer.outcome == Outcome::fail
 Task<Response> Sharded::transact(Request request) {
   const Statement* const statement = statement_in(request);
   if (statement == nullptr) {
-    // A procedure of one row is a single statement, which its shard runs as it would a put.
-    if (request.statements()->reads().size() == 1) co_return co_await find_one(Request(request));
-    co_return co_await send_statements(context_.endpoint(), request,
-                                       [this](Request each) { return transact(std::move(each)); });
+    for (std::int64_t retries = 0;; ++retries) {
+      // A procedure of one row is a single statement, which its shard runs as it would a put.
+      Task<Response> attempt =
+          request.statements()->reads().size() == 1
+              ? find_one(Request(request))
+              : send_statements(context_.endpoint(), request,
+                                [this](Request each) { return transact(std::move(each)); });
+      const Response response = co_await std::move(attempt);
+      if (response.error != Error::conflict || retries >= parameters_.conflict_retries ||
+          context_.elapsed() >= request.deadline)
+        co_return response;
+    }
   }
   request.map = 0;
   request.token = {};

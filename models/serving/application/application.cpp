@@ -47,12 +47,13 @@ ClientSettings Application::client_settings(std::size_t position) const {
   ClientSettings settings{
       parameters_.call,
       pool_of(parameters_, route, context_.service().upstreams[route.upstream].name)};
+  if (settings.pool) settings.call.pool_size = settings.pool->size;
+  settings.call.pool_timeout = parameters_.pool_timeout;
   Duration& longest = settings.call.timeout = Duration::zero();
   for (const NamedList<Step>& endpoint : parameters_.endpoints) {
     for_each_step(endpoint.items, [&](const Step& step) {
       if (step.route != position) return;
-      longest =
-          std::max(longest, options_of(step, parameters_.call, parameters_.cache_timeout).timeout);
+      longest = std::max(longest, options_of(step).timeout);
     });
   }
   return settings;
@@ -257,12 +258,26 @@ Task<Application::Status> Application::run_transaction(const Step& step, Flow& f
   const std::uint32_t route = step.route.value_or(0);
   ConnectionPool* const pool = clients_[route].pool();
   if (scope.holds(route)) co_return co_await run_steps(step.steps, flow, scope, last);
-  if (pool == nullptr) co_return co_await run_atomically(step, flow, scope, last);
-  const bool acquired = co_await pool->acquire(pool_timeout(flow));
-  if (!acquired) co_return Status{Outcome::failed, Error::overloaded};
-  const std::uint32_t hold = pool->begin_hold();
-  const Status status = co_await run_atomically(step, flow, scope, last);
-  pool->release(hold);
+  std::uint32_t hold = 0;
+  if (pool != nullptr) {
+    const bool acquired = co_await pool->acquire(pool_timeout(route, flow));
+    if (!acquired) co_return Status{Outcome::failed, Error::overloaded};
+    hold = pool->begin_hold();
+  }
+  const RetrySettings* const of_driver =
+      parameters_.routes[route].driver.retries_after(Error::conflict);
+  RetrySettings retry = of_driver != nullptr ? *of_driver : parameters_.call.retry;
+  if (step.attempts) retry.attempts = static_cast<int>(*step.attempts);
+  const Bytes response_size = flow.response_size;
+  Status status = co_await run_atomically(step, flow, scope, last);
+  for (BackoffSequence backoff(retry);
+       status.error == Error::conflict && !status.responded && --retry.attempts > 0;) {
+    emit(EventKind::call_retried, flow.request.key);
+    co_await Sleep(context_.endpoint(), backoff.next(random()), resources::backoff);
+    flow.response_size = response_size;
+    status = co_await run_atomically(step, flow, scope, last);
+  }
+  if (pool != nullptr) pool->release(hold);
   co_return status;
 }
 
@@ -329,8 +344,7 @@ Task<Application::Status> Application::run_once(const Step& step, Flow& flow, Sc
     const Time asked = context_.elapsed();
     if (Caller* const caller = direct_caller(step, scope)) {
       SentRequest sent = begin_request(step, flow, scope, last);
-      RpcCall call(*caller, sent.request,
-                   options_of(step, parameters_.call, parameters_.cache_timeout));
+      RpcCall call(*caller, sent.request, options_of(step));
       const Response& response = co_await call;
       status = end_request(step, flow, scope, last, sent, response);
     } else {
@@ -366,7 +380,9 @@ Task<Application::Status> Application::run_once(const Step& step, Flow& flow, Sc
 void Application::report_failed_cache_read(const Step& step, Time asked, Time deadline) {
   emit(failed_cache_read);
   const Time now = context_.elapsed();
-  const Duration timeout = options_of(step, parameters_.call, parameters_.cache_timeout).timeout;
+  Duration timeout = options_of(step).timeout;
+  if (timeout >= no_timeout)
+    timeout = parameters_.routes[step.route.value_or(0)].driver.request_timeout.value_or(timeout);
   if (step.timeout || now < std::min(asked + timeout, deadline) || now < next_cache_report_) return;
   // A request that had used up its time before it asked has not waited for the cache.
   if (now >= deadline && now - asked < std::chrono::milliseconds(10)) return;

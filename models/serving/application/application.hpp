@@ -62,11 +62,12 @@ struct EndpointInfo {
   FlowSummary summary{};
 };
 
-/// An application calls as the usual drivers do by default: it waits without a timeout.
+/// An application is a Java service by default, and has no timeout but those of its drivers.
 inline CallSettings driver_defaults() {
   CallSettings call;
   call.timeout = no_timeout;
   call.client = ClientMode::driver;
+  call.is_application = true;
   return call;
 }
 
@@ -281,7 +282,9 @@ class Application final : public ModelNode<Application>, public Stateless {
   Task<Response> call_upstream(const Step& step, const Flow& flow, const Scope& scope,
                                const Request& request);
   Task<Response> call_pooled(const Step& step, const Flow& flow, Request request);
-  Duration pool_timeout(const Flow& flow) const;
+  Duration pool_timeout(std::uint32_t route, const Flow& flow) const;
+  /// What a step's calls take from its service's settings and driver, and what it overrides.
+  CallOptions options_of(const Step& step) const;
   void guard_by_lock(const Step& step, const Flow& flow, Request& request);
   void report_failed_cache_read(const Step& step, Time asked, Time deadline);
   bool is_hit(const Step& step, const Request& request, const Response& response) const;

@@ -8,7 +8,6 @@
 #include "models/serving/server_metrics.hpp"
 #include "sim/core/escape.hpp"
 #include "sim/core/period.hpp"
-#include "sim/model/unheeded.hpp"
 
 namespace faultline::application {
 namespace {
@@ -167,9 +166,10 @@ const ParameterTable<Parameters>& Application::parameters() {
              "makes a `work` step elapsed time on an idle node, as traces show it: this share is "
              "CPU time, the rest a wait off the CPU"),
       included(&Parameters::server, serving::server_parameters()),
-      integer("pool_size", &Parameters::pool_size,
-              "connections from each node to each store; a query or a transaction holds one, and "
-              "further ones wait; unlimited by default (HikariCP: maximumPoolSize)")
+      integer(
+          "pool_size", &Parameters::pool_size,
+          "connections from each node to each store; a query or a transaction holds one, and "
+          "further ones wait; unlimited unless `client` names a driver (HikariCP: maximumPoolSize)")
           .between(1, 1'000'000)
           .live(),
       text("pools", &Parameters::pools,
@@ -178,13 +178,14 @@ const ParameterTable<Parameters>& Application::parameters() {
           .live(),
       duration("pool_timeout", &Parameters::pool_timeout,
                "how long a step waits for a pooled connection before it fails as overloaded; "
-               "30s by default (HikariCP: connectionTimeout)")
+               "by default that of the driver, or 30s (HikariCP: connectionTimeout)")
           .live(),
       boolean("fencing", &Parameters::fencing,
               "fencing tokens: a hold with a ttl gets a rising number, and a store refuses a put "
               "once a later holder has used the row; off by default"),
       period("cache_timeout", &Parameters::cache_timeout,
-             "timeout of each call to a cache; by default 3s, or `timeout` if that is less")
+             "timeout of each call to a cache; by default that of the driver (Jedis: 2s), or "
+             "`timeout` if that is less")
           .live(),
       included(&Parameters::call, call_parameters()),
   };
@@ -205,10 +206,6 @@ void Application::settle(Parameters& parameters, const ServiceView&, Settlement&
     problem.message = R"(applies only to HTTP/1.1 (for a connection pool use "pool_size"))";
   }
   serving::settle_server(parameters.server, out);
-  if (!parameters.pool_size && !parameters.pools) {
-    refuse_unheeded(Application::parameters(), &parameters, {"pool_timeout"},
-                    "has no effect without a connection pool (set pool_size, or remove it)", out);
-  }
   for (NamedList<Step>& endpoint : parameters.endpoints) {
     for_each_step(endpoint.items, [&](Step& step) { expand_one_of(step, out); });
   }

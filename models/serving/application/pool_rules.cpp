@@ -8,6 +8,7 @@
 #include "sim/core/plain_text.hpp"
 #include "sim/core/text.hpp"
 #include "sim/core/trimmed.hpp"
+#include "sim/scenario/presets/drivers.hpp"
 
 namespace faultline::application {
 namespace {
@@ -64,6 +65,7 @@ void note_too_many_connections(ServiceSettings& service, const PoolSettings& poo
 std::optional<PoolSettings> pool_of(const Parameters& parameters, const Route& route,
                                     std::string_view upstream) {
   std::optional<PoolSettings> pool;
+  if (route.driver_pool > 0) pool = {route.driver_pool, route.is_store ? &store_pool : &named_pool};
   if (route.is_store && parameters.pool_size) pool = {*parameters.pool_size, &store_pool};
   for (const NamedPool& named : named_pools(parameters.pools.value_or(""))) {
     if (named.name == upstream) pool = {named.size, &named_pool};
@@ -83,6 +85,17 @@ void assign_pools(ScenarioDraft& draft, ServiceSettings& service) {
     has_store = true;
     routes[*step.route].is_store = true;
   });
+  bool waits_for_pool = parameters.pool_size || parameters.pools;
+  for (Route& route : routes) {
+    route.driver = driver_of(service, upstream_of(route)).value_or(ClientPolicy());
+    const bool has_one_node = upstream_of(route).hosts.size() == 1 && route.shards.empty();
+    if (!route.driver.pool_per_node || has_one_node) route.driver_pool = route.driver.pool_size;
+    waits_for_pool |= route.driver.keeps_open || route.driver.pool_size > 0;
+  }
+  if (parameters.pool_timeout && !waits_for_pool) {
+    draft.refuse(service, "pool_timeout",
+                 "has no effect without a connection pool (set pool_size, or remove it)");
+  }
   if (parameters.pool_size && !has_store) {
     draft.refuse(service, "pool_size",
                  R"(applies to stores, and no step names one (for a cache or a service use )"

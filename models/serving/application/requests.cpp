@@ -122,8 +122,26 @@ void Application::add_query_cost(const Step& step, Request& request) {
   if (step.delay || step.query_split) request.set(&Particulars::query_delay, wait);
 }
 
-Duration Application::pool_timeout(const Flow& flow) const {
-  const Duration timeout = parameters_.pool_timeout.value_or(std::chrono::seconds(30));
+/// Where a cache's driver has no timeout, the application gives it 3 s.
+CallOptions Application::options_of(const Step& step) const {
+  const CallSettings& call = parameters_.call;
+  Duration usual = call.timeout;
+  if (step.caches) {
+    const auto& own = parameters_.routes[step.route.value_or(0)].driver.request_timeout;
+    if (!own || usual < no_timeout) usual = std::min(usual, own.value_or(std::chrono::seconds(3)));
+    usual = parameters_.cache_timeout.value_or(usual);
+  }
+  return {step.timeout.value_or(usual),
+          step.attempts ? static_cast<int>(*step.attempts) : call.retry.attempts,
+          (call.retry_writes || step.attempts) && !step.is_conditional()};
+}
+
+/// A driver whose pool never waits has no such setting.
+Duration Application::pool_timeout(std::uint32_t route, const Flow& flow) const {
+  const ClientPolicy& driver = parameters_.routes[route].driver;
+  const Duration usual = driver.pool_size > 0 ? driver.pool_timeout : std::chrono::seconds(30);
+  const Duration timeout =
+      usual > Duration::zero() ? parameters_.pool_timeout.value_or(usual) : usual;
   if (!parameters_.call.deadlines) return timeout;
   return std::min(timeout, flow.request.deadline - context_.elapsed());
 }
@@ -134,7 +152,7 @@ Task<Response> Application::call_upstream(const Step& step, const Flow& flow, co
   if (clients_[route].pool() != nullptr && !scope.holds(route)) {
     return call_pooled(step, flow, request);
   }
-  CallOptions options = options_of(step, parameters_.call, parameters_.cache_timeout);
+  CallOptions options = options_of(step);
   OpenTransaction* const open = transaction_of(step, scope);
   if (open == nullptr) return clients_[route].call(request, options);
   options.attempts = 1;
@@ -153,11 +171,10 @@ OpenTransaction* Application::transaction_of(const Step& step, const Scope& scop
 Task<Response> Application::call_pooled(const Step& step, const Flow& flow, Request request) {
   const std::uint32_t route = step.route.value_or(0);
   ConnectionPool& pool = *clients_[route].pool();
-  const bool acquired = co_await pool.acquire(pool_timeout(flow));
+  const bool acquired = co_await pool.acquire(pool_timeout(route, flow));
   if (!acquired) co_return refused(Error::overloaded);
   const std::uint32_t hold = pool.begin_hold();
-  Response response = co_await clients_[route].call(
-      request, options_of(step, parameters_.call, parameters_.cache_timeout));
+  Response response = co_await clients_[route].call(request, options_of(step));
   pool.release(hold);
   co_return response;
 }

@@ -90,7 +90,6 @@ void check_modifiers(const Step& step, bool sends, bool read_well) {
        "except on a get from a cache that its on_miss fills from another service");
   const bool is_block = action == Action::transaction_block;
   need(step.timeout.has_value(), "timeout", !is_block, "on a transaction with steps");
-  need(step.attempts.has_value(), "attempts", !is_block, "on a transaction with steps");
   need(step.attempts.has_value(), "attempts", !step.is_conditional(),
        "on a conditional write, which is never repeated if it may have happened");
   if (step.decrement && !step.stock && read_well) {

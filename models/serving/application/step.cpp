@@ -103,8 +103,10 @@ const ParameterList& step_parameters() {
       duration("timeout", &Step::timeout,
                "of one attempt; by default the service's `timeout` or `cache_timeout`")
           .above(Duration::zero()),
-      integer("attempts", &Step::attempts,
-              "maximum attempts, also of a write that may have happened; the service's by default")
+      integer(
+          "attempts", &Step::attempts,
+          "maximum attempts, also of a write that may have happened, or of a transaction that is "
+          "aborted; the service's by default")
           .between(1, 100),
       text("effect", &Step::effect,
            "names the business effect of a work, a delay or a write to a store, for the check "
@@ -117,16 +119,6 @@ const ParameterList& step_parameters() {
 std::optional<std::string> GivenAction::part() const {
   const std::size_t slash = target->find('/');
   return slash == std::string::npos ? std::nullopt : std::optional(target->substr(slash + 1));
-}
-
-CallOptions options_of(const Step& step, const CallSettings& call,
-                       std::optional<Duration> cache_timeout) {
-  constexpr Duration usual_for_cache = std::chrono::seconds(3);
-  const Duration usual =
-      step.caches ? cache_timeout.value_or(std::min(call.timeout, usual_for_cache)) : call.timeout;
-  return {step.timeout.value_or(usual),
-          step.attempts ? static_cast<int>(*step.attempts) : call.retry.attempts,
-          (call.retry_writes || step.attempts) && !step.is_conditional()};
 }
 
 std::vector<GivenAction> actions_of(const Step& step) {

@@ -162,9 +162,6 @@ struct GivenAction {
   /// An endpoint or a topic.
   std::optional<std::string> part() const;
 };
-/// What a step's calls take from `call`, its service's settings, and what it overrides.
-CallOptions options_of(const Step& step, const CallSettings& call,
-                       std::optional<Duration> cache_timeout);
 
 /// A valid step has exactly one.
 std::vector<GivenAction> actions_of(const Step& step);

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "sim/components/rpc/caller.hpp"
+#include "sim/components/rpc/client_policy.hpp"
 #include "sim/components/rpc/connection_pool.hpp"
 #include "sim/model/store_log.hpp"
 #include "sim/model/token_aware.hpp"
@@ -25,6 +26,8 @@ struct Route {
   std::vector<std::vector<std::string>> shards{};
   Contact shard_contact = Contact::nearest;
   const FrontDoor* shard_front_door = nullptr;
+  ClientPolicy driver{};         ///< It is empty if the route has none.
+  std::int64_t driver_pool = 0;  ///< The size of the driver's pool, unless each node has its own.
 };
 
 struct ClientSettings {

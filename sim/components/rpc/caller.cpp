@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "sim/components/rpc/connection_pool.hpp"
 #include "sim/components/rpc/library/client_library.hpp"
 #include "sim/components/rpc/rpc_call.hpp"
 #include "sim/model/key_map.hpp"
@@ -26,10 +27,6 @@ std::optional<CircuitBreaker> breaker_of(const CallSettings& settings) {
 std::optional<HedgingDelay> hedging_of(const CallSettings& settings) {
   if (!settings.hedge_quantile) return std::nullopt;
   return HedgingDelay(*settings.hedge_quantile);
-}
-
-bool has_routers(const Upstream& upstream) {
-  return upstream.model != nullptr && routes_shards(*upstream.model);
 }
 
 }  // namespace
@@ -61,12 +58,9 @@ Caller::Caller(Endpoint& client, RandomStream& backoff, const Upstream& upstream
       budget_(budget_of(settings)),
       breaker_(breaker_of(settings)),
       hedging_(hedging_of(settings)),
-      front_door_(upstream.front_door),
-      connect_timeout_(settings.connect_timeout) {
-  // The routers of a managed service do not wait long for a host that is gone.
-  if (front_door_ != nullptr && !connect_timeout_)
-    connect_timeout_ = std::chrono::milliseconds(500);
-  const bool are_routers = has_routers(upstream);
+      stamps_writes_(upstream.library != nullptr && upstream.library->is_token_aware()),
+      front_door_(upstream.front_door) {
+  const bool are_routers = upstream.model != nullptr && routes_shards(*upstream.model);
   // A tier of routers has the name of its store, but its errors are those of single shards. To
   // avoid a router for them would harm the requests for all other shards.
   if (replicas_ && are_routers) replicas_ = upstream.model->key_map(upstream.parameters) != nullptr;
@@ -78,15 +72,19 @@ Caller::Caller(Endpoint& client, RandomStream& backoff, const Upstream& upstream
   }
   if (breaker_) breaker_meter_ = std::make_unique<Resource>(client, resources::breaker, 0, peer_);
   if (upstream.model != nullptr) driver_ = upstream.model->make_driver(client, upstream);
-  is_token_aware_ = upstream.library != nullptr && upstream.library->is_token_aware();
-  if (settings.has_own_failover) return;
-  // No library of a preset races two nodes, so a caller that does has a client of its own.
-  const bool races = hedging_ || settings.tie_after;
-  if (settings.client == ClientMode::driver && upstream.library != nullptr && !races) {
-    library_ = is_token_aware_ ? connect_to_replicas(client, upstream)
-                               : ClientLibrary::make(*upstream.library, client, upstream.nodes);
-  } else if (settings.client != ClientMode::naive && !alone_) {
-    health_ = std::make_shared<NodeHealth>(client, settings.timeout, replicas_);
+  const ClientPolicy policy = policy_for(settings, upstream);
+  if (policy.pool_size > 0 && !settings.pool_size) {
+    windows_ = Windows(policy.pool_size, &client, store_pool);
+    has_driver_pool_ = true;
+  }
+  if (policy.discovery != ClientPolicy::Discovery::none) {
+    peers_ = ClientLibrary::make(policy, client, upstream);
+    library_ = static_cast<ClientLibrary*>(peers_.get());
+  } else if (settings.client != ClientMode::naive && !alone_ && !settings.has_own_failover) {
+    peers_ = std::make_shared<NodeHealth>(client, policy, settings.timeout, replicas_);
+    health_ = static_cast<NodeHealth*>(peers_.get());
+  } else {
+    peers_ = std::make_shared<Peers>(client, policy);
   }
 }
 
@@ -95,8 +93,6 @@ Caller::Caller(Context& context, const Upstream& upstream, const CallSettings& s
   context_ = &context;
   connections_ = connect(endpoint_, settings.connection, settings.timeout);
   turn_ = context.number();
-  if (settings.client == ClientMode::driver && health_ && !replicas_ && has_routers(upstream))
-    connect_timeout_ = connect_timeout_.value_or(driver_connect_timeout);
   if (upstream.resolver != nullptr) {
     resolver_.emplace(context.endpoint(), upstream, context.number(), health());
   }

@@ -63,6 +63,9 @@ struct CallOptions {
   Duration timeout{};  ///< of one attempt
   int attempts = 1;
   bool retry_writes = false;
+  /// A router holds a request for this long while the replicas have no leader, and uses up no
+  /// attempt by that.
+  Duration leader_timeout{};
 };
 
 class Caller {
@@ -83,7 +86,7 @@ class Caller {
   Task<Response> call(const Request& request, Candidates& candidates, const CallOptions& options);
 
   /// Null for a naive client, for a client library, and where there is only one node.
-  NodeHealth* health() const { return health_.get(); }
+  NodeHealth* health() const { return health_; }
   CallOptions usual_options() const {
     return {settings_.timeout, settings_.retry.attempts, settings_.retry_writes};
   }
@@ -98,8 +101,7 @@ class Caller {
   Task<Response> insist(Request request, Candidates* chosen, CallOptions options);
   void report(CircuitBreaker::Permit permit, bool well);
   [[gnu::always_inline]] bool may_hedge(const Request& request) const {
-    return !alone_ && !library_ && (hedging_ || settings_.hedge_after || settings_.tie_after) &&
-           request.reads();
+    return !alone_ && (hedging_ || settings_.hedge_after || settings_.tie_after) && request.reads();
   }
   std::optional<Duration> hedging_delay(const Request& request, Duration timeout) const;
   void emit(const EventKind& kind, std::uint64_t number = 0) {
@@ -121,21 +123,22 @@ class Caller {
   EndpointId peer_;  ///< any node of the upstream
   bool alone_;       ///< there is no other node to ask
   bool replicas_;    ///< the nodes keep data
-  std::shared_ptr<NodeHealth> health_;
-  std::uint64_t turn_ = 0;      ///< each node begins with another one of those behind
-  std::int64_t under_way_ = 0;  ///< calls
-  Windows windows_;
+  std::shared_ptr<Peers> peers_;
+  NodeHealth* health_ = nullptr;      ///< It is `peers_`, if the caller's own rule chooses nodes.
+  ClientLibrary* library_ = nullptr;  ///< It is `peers_`, if a driver chooses them.
+  std::uint64_t turn_ = 0;            ///< each node begins with another one of those behind
+  std::int64_t under_way_ = 0;        ///< calls
+  Windows windows_;  ///< They are those of the upstream, or else the pools of a named driver.
+  bool has_driver_pool_ = false;
   std::unique_ptr<Resource> bulkhead_;       ///< null if there is none
   std::unique_ptr<Resource> breaker_meter_;  ///< likewise
   std::optional<Resolver> resolver_;         ///< of an upstream that is a name
   std::optional<RetryBudget> budget_;
   std::optional<CircuitBreaker> breaker_;
   std::optional<HedgingDelay> hedging_;
-  std::unique_ptr<Driver> driver_;          ///< of an upstream that has one; it takes all calls
-  std::shared_ptr<ClientLibrary> library_;  ///< of a preset; it chooses the nodes
-  bool is_token_aware_ = false;  ///< that library, which also stamps writes for any kind of client
+  std::unique_ptr<Driver> driver_;  ///< of an upstream that has one; it takes all calls
+  bool stamps_writes_;  ///< The store's drivers do, and so does any other kind of client.
   const FrontDoor* front_door_;
-  std::optional<Duration> connect_timeout_;
 };
 
 /// What a request has another service do besides: a small read, for the same client.

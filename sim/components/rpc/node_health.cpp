@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <tuple>
 #include <utility>
 
 #include "sim/components/rpc/library/hello.hpp"
@@ -36,9 +37,9 @@ int weight_of(Error error) {
 }  // namespace
 
 NodeHealth::Status NodeHealth::status(EndpointId node, bool reads) const {
+  if (is_down(node)) return Status::down;
   const auto found = records_.find(node);
   if (found == records_.end()) return Status::healthy;
-  if (found->second.down) return Status::down;
   const Errors& errors = found->second.errors[slot(reads)];
   const Status usable = reads && found->second.last_resort ? Status::last_resort : Status::healthy;
   if (errors.in_a_row < errors_to_fail) return usable;
@@ -58,7 +59,7 @@ void NodeHealth::follow(const NodeOrder& nodes, bool reads, EndpointId leader) {
   const auto& places = nodes.places();
   const bool known = std::any_of(places.begin(), places.end(),
                                  [&](const auto& place) { return place.node == leader; });
-  if (!known || records_[leader].down) return;
+  if (!known || is_down(leader)) return;
   count_success(records_[leader].errors[slot(reads)]);
   leaders_[slot(reads)][places.front().node] = leader;
   // A deposed leader may go on answering reads.
@@ -78,14 +79,14 @@ void NodeHealth::sending(EndpointId node, bool reads) {
   if (failing_ > 0) postpone_trial(node, reads);
 }
 
-void NodeHealth::ended(EndpointId node, bool reads, Time sent, const Response* response) {
+void NodeHealth::ended(const PeerRequest& request, const Response* response) {
+  if (request.overtaken) return;
+  const auto [node, sent, reads] = std::tuple(request.node, request.at, request.reads);
   Record* const known = find(node);
   Record& record = known != nullptr ? *known : records_[node];
   Errors& errors = record.errors[slot(reads)];
   const Error error = response == nullptr ? Error::timeout : response->error;
-  if (error == Error::connection_refused || error == Error::connection_reset) {
-    return mark_down(node);
-  }
+  if (is_connection_error(error)) return mark_down(node);
   if (response != nullptr) {
     record.last_heard = now();
   } else if (record.last_heard < sent) {
@@ -97,7 +98,7 @@ void NodeHealth::ended(EndpointId node, bool reads, Time sent, const Response* r
   } else if (response != nullptr && redirect_in(*response)) {
     if (redirects_to_leader(*response) || std::exchange(record.last_resort, true)) return;
     ++last_resorts_;
-    run_in_background(watch_role, node);
+    spawn_apart(watch_role(weak_from_this(), client_, node));
   } else if (replicas_ && errors.last_success < sent && !(response != nullptr && response->news)) {
     count_error(node, reads, errors, weight_of(error));
   }
@@ -133,49 +134,39 @@ void NodeHealth::forget_leader(EndpointId node, bool reads) {
 }
 
 void NodeHealth::mark_down(EndpointId node) {
-  if (std::exchange(records_[node].down, true)) return;
-  down_.push_back(node);
+  if (!set_down(node, true)) return;
   forget_leader(node, true);
   forget_leader(node, false);
-  run_in_background(probe, node);
+  spawn_apart(probe(weak_from_this(), client_, node));
 }
 
-void NodeHealth::run_in_background(decltype(probe)& check, EndpointId node) {
-  const Cause cause = std::exchange(client_.world().cause, {});  // probes belong to no request
+Duration NodeHealth::probe_timeout(EndpointId node) const {
   const World& world = client_.world();
   const Duration one_way = world.distance(client_.host(), world.endpoint(node).host());
-  const Duration timeout = std::min(timeout_, std::max(probe_interval, 4 * one_way));
-  client_.tasks().spawn(check(weak_from_this(), client_, node, timeout));
-  client_.world().cause = cause;
+  return std::min(timeout_, std::max(probe_interval, 4 * one_way));
 }
 
 /// Ends with its owner, which need not live as long as the client's process.
-Task<> NodeHealth::probe(std::weak_ptr<NodeHealth> owner, Endpoint& client, EndpointId node,
-                         Duration timeout) {
-  for (;;) {
+Task<> NodeHealth::probe(std::weak_ptr<Peers> owner, Endpoint& client, EndpointId node) {
+  for (const Duration timeout = probe_timeout(node);;) {
     const auto answer = co_await call<Node>(client, node, HealthCheck{}, timeout);
     if (owner.expired()) co_return;
     if (answer) break;
     if (timeout < probe_interval) co_await Sleep(client, probe_interval - timeout);
   }
-  const std::shared_ptr<NodeHealth> health = owner.lock();
-  Record& record = health->records_[node];
-  record.down = false;
-  record.last_heard = health->now();
-  std::erase(health->down_, node);
+  set_down(node, false);
+  records_[node].last_heard = now();
 }
 
-Task<> NodeHealth::watch_role(std::weak_ptr<NodeHealth> owner, Endpoint& client, EndpointId node,
-                              Duration timeout) {
-  for (;;) {
+Task<> NodeHealth::watch_role(std::weak_ptr<Peers> owner, Endpoint& client, EndpointId node) {
+  for (const Duration timeout = probe_timeout(node);;) {
     co_await Sleep(client, probe_interval);
     const auto role = co_await call<Discoverable>(client, node, Hello{}, timeout);
     if (owner.expired()) co_return;
     if (role && role->takes_reads && !role->last_resort) break;
   }
-  const std::shared_ptr<NodeHealth> health = owner.lock();
-  health->records_[node].last_resort = false;
-  --health->last_resorts_;
+  records_[node].last_resort = false;
+  --last_resorts_;
 }
 
 }  // namespace faultline

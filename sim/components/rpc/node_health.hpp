@@ -13,38 +13,32 @@
 // every second, until it takes reads like any other node.
 #pragma once
 
-#include <algorithm>
 #include <array>
 #include <cstdint>
 #include <memory>
 #include <optional>
-#include <vector>
 
-#include "sim/components/naming/resolver.hpp"
+#include "sim/components/rpc/peers.hpp"
 #include "sim/core/flat_map.hpp"
 #include "sim/model/contact.hpp"
-#include "sim/model/endpoint.hpp"
-#include "sim/model/request.hpp"
 
 namespace faultline {
 
-class NodeHealth final : public Reachability, public std::enable_shared_from_this<NodeHealth> {
+class NodeHealth final : public Peers {
  public:
   /// The best first.
   enum class Status : std::uint8_t { healthy, last_resort, failing, down };
 
   /// `client` sends the probes, which wait for `timeout`. `replicas`: whether the nodes keep data.
   /// The errors of other nodes usually come from a service behind all of them.
-  NodeHealth(Endpoint& client, Duration timeout, bool replicas)
-      : client_(client), timeout_(timeout), replicas_(replicas) {}
+  NodeHealth(Endpoint& client, const ClientPolicy& policy, Duration timeout, bool replicas)
+      : Peers(client, policy), timeout_(timeout), replicas_(replicas) {}
 
   /// Whether there is no node to avoid.
-  bool all_healthy() const { return down_.empty() && failing_ == 0 && last_resorts_ == 0; }
-  const std::vector<EndpointId>& down() const { return down_; }
-  bool is_down(EndpointId node) const override { return std::ranges::contains(down_, node); }
+  bool all_healthy() const { return down().empty() && failing_ == 0 && last_resorts_ == 0; }
   /// A failing node counts as healthy while its trial request is due.
   Status status(EndpointId node, bool reads) const;
-  bool is_last_resort(EndpointId node) const {
+  bool is_last_resort(EndpointId node) const override {
     return last_resorts_ > 0 && records_.contains(node) && records_.at(node).last_resort;
   }
   /// The node among `nodes` to which the others have forwarded such requests, unless it has failed.
@@ -54,10 +48,8 @@ class NodeHealth final : public Reachability, public std::enable_shared_from_thi
   std::uint64_t next_detour() { return detours_++; }
 
   void mark_down(EndpointId node) override;
-  /// A request is about to be sent.
-  void sending(EndpointId node, bool reads);
-  /// A request that was sent at `sent` has ended: with `response`, or null for a timeout.
-  void ended(EndpointId node, bool reads, Time sent, const Response* response);
+  void sending(EndpointId node, bool reads) override;
+  void ended(const PeerRequest& request, const Response* response) override;
   /// One of `nodes` has forwarded a request to `leader`.
   void follow(const NodeOrder& nodes, bool reads, EndpointId leader);
 
@@ -72,7 +64,6 @@ class NodeHealth final : public Reachability, public std::enable_shared_from_thi
   struct Record {
     Time last_heard = Time::min();
     bool names_itself = false;  ///< It claims to lead for both reads and writes.
-    bool down = false;
     bool last_resort = false;
     std::array<Errors, 2> errors{};
   };
@@ -82,18 +73,13 @@ class NodeHealth final : public Reachability, public std::enable_shared_from_thi
   void count_error(EndpointId node, bool reads, Errors& errors, int weight);
   void postpone_trial(EndpointId node, bool reads);
   void forget_leader(EndpointId node, bool reads);
-  static Task<> probe(std::weak_ptr<NodeHealth> owner, Endpoint& client, EndpointId node,
-                      Duration timeout);
-  static Task<> watch_role(std::weak_ptr<NodeHealth> owner, Endpoint& client, EndpointId node,
-                           Duration timeout);
-  void run_in_background(decltype(probe)& check, EndpointId node);
-  Time now() const { return client_.queue().now(); }
+  Task<> probe(std::weak_ptr<Peers> owner, Endpoint& client, EndpointId node);
+  Task<> watch_role(std::weak_ptr<Peers> owner, Endpoint& client, EndpointId node);
+  Duration probe_timeout(EndpointId node) const;
 
-  Endpoint& client_;
   Duration timeout_;
   bool replicas_;
   FlatMap<EndpointId, Record> records_;
-  std::vector<EndpointId> down_;
   std::size_t failing_ = 0;
   std::size_t last_resorts_ = 0;
   std::uint64_t detours_ = 0;

@@ -3,8 +3,10 @@
 //   RpcCall call(caller, request, caller.usual_options());
 //   const Response& response = co_await call;        // valid as long as `call`
 //
-// A first attempt that succeeds needs no coroutine. Retries, hedging and waits for a window run in
-// one. Caller::call() wraps the same in a Task, which can be stored and passed on.
+// An attempt lasts for at most the call's timeout. It can have several tries: a redirect, a failed
+// connect and a retry by the driver each begin another. A first try that leaves at once and
+// succeeds needs no coroutine, and all others run in the loop of run(). Caller::call() wraps the
+// same in a Task, which can be stored and passed on.
 #pragma once
 
 #include <array>
@@ -22,7 +24,7 @@ class RpcCall : private Waiter {
   /// caller's own connections carry the request. All but `options` must outlive the call.
   [[gnu::always_inline]] RpcCall(Caller& caller, Request& request, const CallOptions& options,
                                  Candidates* candidates = nullptr, Transport* by = nullptr)
-      : Waiter(caller.endpoint_, on_first_attempt),
+      : Waiter(caller.endpoint_, on_first_try),
         caller_(caller),
         request_(request),
         options_(options),
@@ -45,52 +47,48 @@ class RpcCall : private Waiter {
     return delegate_ ? delegate_->result() : replies_->begin()->reply;
   }
 
-  /// Awaited in place of the call itself, by a router that holds a request for up to `limit` while
-  /// the replicas have no leader. Holding uses up no attempt.
-  Task<Response> hold_for_leader(Duration limit);
-
  private:
-  struct Sent {
-    EndpointId node;
-    Time at;
-    bool chosen = true;  ///< The candidates chose this node.
-  };
+  struct Tries;
 
   // Both return the coroutine to resume.
   std::coroutine_handle<> start();
   std::coroutine_handle<> delegate_to(Task<Response> task);
-  static void on_first_attempt(Waiter& call);
-
-  ClientLibrary& library() const;
+  static void on_first_try(Waiter& call);
   bool admit();
   Task<Response> reject();
-  std::optional<EndpointId> next_node();
-  Duration attempt_timeout() const { return std::min(options_.timeout, deadline_ - now()); }
-  Duration timeout_at(EndpointId node) const;
-  void send(EndpointId node, Duration timeout, EndpointId twin, bool cancellable);
-  void begin_attempt(EndpointId node, bool connecting = false);
-  void inquire(EndpointId node, bool connecting);
-  Transport* transport_to(EndpointId node);
-  const Response* end_attempt();
-  void record_failure(const Sent& sent, const Response* response);
+  Task<Response> run(bool goes_on);
 
-  Task<Response> run_attempts(std::optional<EndpointId> node);
-  Task<bool> pass_front_door(EndpointId node);
-  Task<Response> call_driver_behind_front_door();
-  Task<bool> wait_for_window(EndpointId node);
-  Task<> attempt(EndpointId node, Duration timeout);
-  Task<const Response*> find_server(Time deadline);
-  Task<> wait_for_thaw(EndpointId node);
-  bool library_retries();
+  bool begin_attempt();
+  bool take_candidate();
+  Task<bool> pass_front_door();
+  Task<bool> pick();
+  Task<bool> connect();
+  EndpointId window_of(EndpointId node) const;
+  void not_sent(Ending ending, Error error);
+
+  void send(EndpointId twin = no_endpoint, bool cancellable = false);
+  Task<> send_hedged();
+  std::optional<EndpointId> choose_rival();
+  Transport* transport_to(EndpointId node);
+  Duration next_wait();
+  bool keeps_waiting();
+  const Response* end_try();
+  void record_failure(const PeerRequest& sent, const Response* response);
+  void record_error(Error error, bool is_definite);
+  void inquire_if_traced(EndpointId node, bool connecting = false);
+  void inquire(EndpointId node, bool connecting);
+
+  std::optional<Duration> next_try(Tries& tries);
+  std::optional<Duration> next_attempt(Tries& tries);
   std::optional<EndpointId> redirect() const;
-  std::optional<EndpointId> choose_rival(EndpointId first);
   bool fails_over();
   bool was_turned_away() const;
-  bool is_last_resort(EndpointId node) const;
   bool is_repeatable() const;
   bool may_retry();
   Response failure() const;
 
+  Duration time_left() const { return std::max(attempt_ends_ - now(), Duration::zero()); }
+  Duration try_timeout() const;
   void emit(const EventKind& kind) { caller_.emit(kind, request_.key); }
   Time now() const { return caller_.now(); }
 
@@ -99,17 +97,26 @@ class RpcCall : private Waiter {
   CallOptions options_;
   Candidates* candidates_;
   Transport* by_;
+  Peers* peers_ = nullptr;
+  ClientLibrary* library_ = nullptr;  ///< It is `peers_`, if a driver chooses the nodes.
   const Footprint* outer_ = nullptr;
   Time deadline_ = never;
-  Error definite_ = Error::unavailable;  ///< The last failed attempt had this error.
+  Error definite_ = Error::unavailable;  ///< The last failed try had this error.
   Error indefinite_ = Error::none;       ///< This is the last error with an unknown outcome.
-  bool library_retried_ = false;
-  std::uint32_t blocked_ = 0;  ///< the tracer's number for the attempt, if it has met an obstacle
+  std::uint32_t blocked_ = 0;  ///< the tracer's number for the try, if it has met an obstacle
 
   // The current attempt.
+  Time attempt_ends_{};
   std::optional<CircuitBreaker::Permit> permit_;
+
+  // The current try. The first of `sent_` has its node even before the request leaves.
+  bool must_pick_ = false;  ///< The driver has yet to choose that node.
+  bool is_broken_ = false;  ///< It has lost its connection.
+  Error error_ = Error::none;
   std::uint8_t sent_count_ = 0;
-  std::array<Sent, 2> sent_;
+  EndpointId leader_ = no_endpoint;  ///< The node would forward the request there.
+  Duration wait_left_{};
+  std::array<PeerRequest, 2> sent_;
   std::optional<Replies<Response>> replies_;
 
   std::optional<NodeSelection> own_candidates_;

@@ -1,6 +1,13 @@
 #include "sim/components/rpc/settings.hpp"
 
+#include <algorithm>
+#include <utility>
+
+#include <fmt/ranges.h>
+
 #include "sim/core/period.hpp"
+#include "sim/core/plain_text.hpp"
+#include "sim/core/trimmed.hpp"
 
 namespace faultline {
 
@@ -13,15 +20,53 @@ ParameterLines<CallSettings> all_live(ParameterLines<CallSettings> part) {
   return part;
 }
 
+/// They are in the order of ClientMode.
+const std::vector<ParameterInfo::Choice>& client_modes() {
+  static const std::vector<ParameterInfo::Choice> modes{
+      {"failover", "it avoids them, probes them until they recover, and follows the leader"},
+      {"naive", "no failover: every request starts at the same node and waits for its timeout"},
+      {"driver", "as the usual driver of the called store does; in an application, that for Java"}};
+  return modes;
+}
+
+ClientChoice read_client(const ParameterInfo&, const ParameterValue& value, const std::string&) {
+  const std::string written = detail::to_text(value);
+  const auto mode = std::ranges::find(client_modes(), written, &ParameterInfo::Choice::name);
+  if (mode != client_modes().end()) return static_cast<ClientMode>(mode - client_modes().begin());
+  ClientChoice choice(ClientMode::driver);
+  for (const std::string_view name : split_at(written, ','))
+    choice.drivers.emplace_back(trimmed(name));
+  return choice;
+}
+
+ParameterValue write_client(const ParameterInfo&, const ClientChoice& choice) {
+  if (choice.drivers.empty()) return client_modes()[std::to_underlying(choice.mode)].name;
+  return fmt::to_string(fmt::join(choice.drivers, ", "));
+}
+
 }  // namespace
+
+ClientChoice client_of(const ParameterValue& written) { return read_client({}, written, ""); }
+
+detail::AnyParameter client_line(std::ptrdiff_t offset) {
+  detail::AnyParameter line = detail::line<ClientChoice>(
+      "client", offset, ParameterKind::text, Unit::none,
+      "how the client handles failed nodes; or the names of drivers, such as hikaricp, of which "
+      "each serves its own store (`faultline models PRESET` lists them)",
+      read_client, write_client);
+  line.info.choices = client_modes();
+  line.info.list = true;
+  line.info.roles = {ParameterInfo::Role::client_mode};
+  return line;
+}
 
 const ParameterTable<CallSettings>& call_parameters() {
   static const ParameterTable<CallSettings> table{
       period("timeout", &CallSettings::timeout, "timeout of each attempt to call an upstream")
           .live(),
-      period("connect_timeout", &CallSettings::connect_timeout,
-             "timeout of an attempt at a host that is down or cut off; by default `timeout`, or "
-             "500ms at a managed service; calls to and from routers have defaults of their own"),
+      period(
+          "connect_timeout", &CallSettings::connect_timeout,
+          "timeout of a new connection to one host; by default that of the driver, or `timeout`"),
       client_parameter(&CallSettings::client),
       all_live(included(&CallSettings::retry, retry_parameters(), "retry_")),
       boolean("retry_writes", &CallSettings::retry_writes,

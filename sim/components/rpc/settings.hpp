@@ -21,7 +21,7 @@ inline constexpr Duration no_timeout = std::chrono::hours(24);
 /// See call_parameters() for meanings, ranges and defaults in words.
 struct CallSettings {
   Duration timeout = std::chrono::milliseconds(500);  ///< of one attempt
-  ClientMode client = ClientMode::failover;
+  ClientChoice client;
   RetrySettings retry;
   bool retry_writes = false;
   std::optional<double> retry_budget;      ///< retries, as a share of requests
@@ -39,6 +39,11 @@ struct CallSettings {
   /// unused.
   bool has_own_failover = false;
   std::optional<Duration> connect_timeout;
+  // A model sets the rest itself.
+  bool is_application = false;   ///< Its usual driver is the one for Java.
+  bool has_own_monitor = false;  ///< It marks nodes down, which ends the calls in flight to them.
+  std::optional<std::int64_t> pool_size;  ///< The caller's own pool replaces that of the driver.
+  std::optional<Duration> pool_timeout;
 };
 const ParameterTable<CallSettings>& call_parameters();
 /// For the model's settle(): says what does not go together.

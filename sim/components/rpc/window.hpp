@@ -53,8 +53,9 @@ class Window {
 class Windows {
  public:
   /// No `size`: everybody takes any number. With an `owner`, each is one of its resources.
-  explicit Windows(std::optional<std::int64_t> size, Endpoint* owner = nullptr)
-      : size_(size), owner_(owner) {}
+  explicit Windows(std::optional<std::int64_t> size, Endpoint* owner = nullptr,
+                   const ResourceKind& kind = resources::window)
+      : size_(size), owner_(owner), kind_(&kind) {}
 
   bool limited() const { return size_.has_value(); }
   bool enter(EndpointId node) {
@@ -86,7 +87,7 @@ class Windows {
   Metered& of(EndpointId node) {
     const auto [place, added] = windows_.try_emplace(node, *size_);
     if (added && owner_ != nullptr) {
-      place->second.resource.emplace(*owner_, resources::window, *size_, node);
+      place->second.resource.emplace(*owner_, *kind_, *size_, node);
     }
     return place->second;
   }
@@ -98,6 +99,7 @@ class Windows {
 
   std::optional<std::int64_t> size_;
   Endpoint* owner_;
+  const ResourceKind* kind_;
   std::map<EndpointId, Metered> windows_;  ///< of those asked so far
 };
 

@@ -122,16 +122,14 @@ void TcpLayer::disconnect(EndpointId one, EndpointId other) {
   }
 }
 
-bool TcpLayer::may_delay_handshake(EndpointId client, EndpointId node) const {
-  const Endpoint& server = world_.endpoint(node);
-  const HostId host = world_.endpoint(client).host();
-  return (server.up() ? server.paused() : !server.refuses_connections()) ||
-         world_.network.quality(host, server.host()).loses ||
-         world_.network.quality(server.host(), host).loses;
+bool TcpLayer::may_lose_packets(EndpointId client, EndpointId node) const {
+  const HostId one = world_.endpoint(client).host();
+  const HostId other = world_.endpoint(node).host();
+  return world_.network.quality(one, other).loses || world_.network.quality(other, one).loses;
 }
 
 /// The connection that was used last, or a new one in its place. An empty pool gives an open
-/// connection too: only a ClientLibrary knows how many its process has.
+/// connection too: only Peers knows how many a process has.
 TransportRef TcpLayer::take_from_pool(EndpointId from, EndpointId to, bool reopens) {
   std::vector<PooledConnection>& pool = idle_[{from, to}];
   if (!pool.empty()) {

@@ -57,8 +57,7 @@ class TcpLayer final : public Transport {
   TransportRef handshake(EndpointId client, EndpointId node) {
     return take_from_pool(client, node, true);
   }
-  /// Whether a handshake could be lost or stay unanswered. Any other is not simulated.
-  bool may_delay_handshake(EndpointId client, EndpointId node) const;
+  bool may_lose_packets(EndpointId client, EndpointId node) const;
   /// Whether their connection waits for a retransmission timeout, though no partition parts them.
   bool is_backing_off(EndpointId one, EndpointId other) const;
   const TcpStatistics& statistics() const { return statistics_; }

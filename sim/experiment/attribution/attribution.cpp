@@ -1,8 +1,10 @@
 #include "sim/experiment/attribution/attribution.hpp"
 
 #include <algorithm>
+#include <map>
 #include <set>
 #include <stdexcept>
+#include <utility>
 
 #include "sim/experiment/attribution/probe.hpp"
 #include "sim/experiment/jobs/interrupt.hpp"
@@ -10,6 +12,7 @@
 #include "sim/experiment/jobs/watchdog.hpp"
 #include "sim/os/fork_server.hpp"
 #include "sim/run/diagnosis/triggers.hpp"
+#include "sim/run/metrics/tally.hpp"
 #include "sim/scenario/json/strict.hpp"
 #include "sim/scenario/workload/load_curve.hpp"
 
@@ -71,10 +74,27 @@ Scenario without(Scenario scenario, const Omission& omission) {
   return scenario;
 }
 
+/// The longest time in which no request that the workload sent was served.
+double longest_outage(const Run& run, std::size_t workload, Time until) {
+  Time last{};
+  Duration longest{0};
+  for (const Operation& each : run.history().operations) {
+    if (each.workload != workload || each.part || !was_served(each) || each.intended < last)
+      continue;
+    longest = std::max(longest, each.intended - std::exchange(last, each.intended));
+  }
+  return seconds(std::max(longest, until - last));
+}
+
+/// It runs in a process of its own, and so may change the parameters that `whole` shares.
 Json rerun(const Scenario& whole, const nlohmann::json& request) {
   static RunStatus unseen;
   report_run_to(unseen);
-  const Scenario scenario = without(whole, request["omission"].get<Omission>());
+  const Scenario scenario = without(whole, request.value("omission", Omission()));
+  for (const auto& [key, value] : request.value("set", std::map<std::string, std::string>())) {
+    const ServiceSettings& service = scenario.services[request["service"].get<std::size_t>()];
+    service.model->parameters().assign(service.parameters.get(), key, value, ".");
+  }
   const auto until = request["until"].get<double>();
   WatchedRun watched(scenario);
   const auto events = [&] { return watched.run().simulation().queue().events(); };
@@ -82,6 +102,8 @@ Json rerun(const Scenario& whole, const nlohmann::json& request) {
     if (events() > request["budget"]) throw std::length_error("beyond the budget");
   });
   const Run& run = watched.simulate(Time{from_seconds(until)});
+  if (request.contains("set"))
+    return longest_outage(run, request["workload"], Time{from_seconds(until)});
   nlohmann::json readings;
   for (const auto& probe : request["probes"])
     readings.push_back(probe.get<HarmProbe>().read(run, until));
@@ -220,6 +242,20 @@ class RerunAttributor final : public Attributor {
     for (std::size_t i = 0; i < episodes.size(); ++i) experiments.attribute(i);
   }
 
+  std::optional<Duration> cured_outage(const Run& run, const Episode& episode) override {
+    const StayedDown& found = *episode.stayed_down;
+    const auto events = static_cast<double>(run.world().queue.events());
+    const std::string answer = server_.call(nlohmann::json{
+        {"service", found.service},
+        {"set", {{"timeout", found.timeout}, {"connect_timeout", found.connect_timeout}}},
+        {"workload", episode.of - run.services().size()},
+        {"until", seconds(found.until)},
+        {"budget", std::max(max_reruns * events,
+                            min_budget)}}.dump());
+    if (answer.empty()) return std::nullopt;
+    return from_seconds(parse_strict(answer).get<double>());
+  }
+
  private:
   ForkServer server_;
 };
@@ -233,6 +269,9 @@ bool may_surge(const WorkloadSettings& workload) {
 
 std::unique_ptr<faultline::Attributor> faultline::make_attributor(const Scenario& scenario) {
   const bool surges = std::ranges::any_of(scenario.workloads, attribution::may_surge);
-  if (scenario.faults.size() < (surges ? 1 : 2)) return nullptr;
+  const bool has_callers = std::ranges::any_of(scenario.services, [](const ServiceSettings& each) {
+    return each.part_of.empty() && !each.upstreams.empty();
+  });
+  if (scenario.faults.size() < (surges || has_callers ? 1 : 2)) return nullptr;
   return std::make_unique<attribution::RerunAttributor>(scenario);
 }

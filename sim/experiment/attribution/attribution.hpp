@@ -9,7 +9,7 @@
 namespace faultline {
 
 /// Call this in the run's process before it simulates, and pass the result to analyse(). It returns
-/// null if no episode of `scenario` can have several possible causes.
+/// null if no episode of `scenario` can have several possible causes, or a driver to blame.
 std::unique_ptr<Attributor> make_attributor(const Scenario& scenario);
 
 }  // namespace faultline

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <tuple>
 
-#include "sim/components/rpc/library/settings.hpp"
+#include "sim/components/rpc/client_policy.hpp"
 #include "sim/experiment/cap/observation.hpp"
 #include "sim/experiment/jobs/batch.hpp"
 #include "sim/record/record_json.hpp"
@@ -27,7 +27,7 @@ Setup setup_of(const TestedStore& store, const PartitionTiming& timing) {
   if (service.library != nullptr && service.client_assumption.empty()) {
     setup.library = service.library->name;
     setup.ordered = service.library->ordered;
-    setup.round_robin = service.library->discovery == LibrarySettings::Discovery::round_robin;
+    setup.round_robin = service.library->discovery == ClientPolicy::Discovery::round_robin;
   }
   setup.broker = is_broker(*service.model);
   setup.assumes = service.failover_assumptions;

@@ -32,7 +32,7 @@ CREATE TABLE estimates (point INTEGER, kind TEXT, subject TEXT, phase TEXT, metr
 )";
 
 /// Tells builds of one version apart. To be raised when metrics are added or results corrected.
-constexpr int results_revision = 47;
+constexpr int results_revision = 48;
 
 /// Of which kinds the tables hold every figure; those of hosts and links are in the summaries.
 constexpr std::pair<const char*, const char*> kinds[] = {{"workloads", "workload"},

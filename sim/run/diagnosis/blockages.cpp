@@ -94,14 +94,6 @@ const BlockedAttempt* decisive_attempt(const ChargeLedger& ledger, const Operati
   return failed_by_last ? last : nullptr;
 }
 
-/// Returns the span of the service that made the attempt, directly or through a store's routers.
-const RequestSpan& client_span(const Run& run, const BlockedAttempt& attempt) {
-  const RequestSpan& caller = run.request_spans()[attempt.parent];
-  const bool is_router = run.scenario().services[caller.service].is_router();
-  return is_router && caller.parent != RequestSpan::root ? run.request_spans()[caller.parent]
-                                                         : caller;
-}
-
 /// The blocked attempts that hold places in pools, of the callee or of the caller.
 class PoolHolders {
  public:
@@ -312,6 +304,13 @@ bool take_turns(std::vector<Blockage>& all, TimeWindow time, TimeWindow whole) {
 }
 
 }  // namespace
+
+const RequestSpan& client_span(const Run& run, const BlockedAttempt& attempt) {
+  const RequestSpan& caller = run.request_spans()[attempt.parent];
+  const bool is_router = run.scenario().services[caller.service].is_router();
+  return is_router && caller.parent != RequestSpan::root ? run.request_spans()[caller.parent]
+                                                         : caller;
+}
 
 std::vector<Blockage> group_by_obstacle(const Run& run, std::span<const BlockedAttempt> blocked) {
   std::map<std::tuple<OwnerId, std::string_view, std::string_view, std::size_t>, Attempts> groups;

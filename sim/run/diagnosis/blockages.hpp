@@ -17,4 +17,7 @@ std::vector<BlockedAttempt> find_blockages(const Run& run, const ChargeLedger& l
 /// One for each service, obstacle and setting; without shares.
 std::vector<Blockage> group_by_obstacle(const Run& run, std::span<const BlockedAttempt> blocked);
 
+/// Returns the span of the service that made the attempt, directly or through a store's routers.
+const RequestSpan& client_span(const Run& run, const BlockedAttempt& attempt);
+
 }  // namespace faultline

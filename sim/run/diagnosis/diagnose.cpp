@@ -19,6 +19,7 @@
 #include "sim/run/diagnosis/reasons.hpp"
 #include "sim/run/diagnosis/reigns.hpp"
 #include "sim/run/diagnosis/stale_source.hpp"
+#include "sim/run/diagnosis/stayed_down.hpp"
 #include "sim/run/diagnosis/symptoms.hpp"
 #include "sim/run/diagnosis/triggers.hpp"
 #include "sim/run/metrics/own_writes.hpp"
@@ -94,6 +95,9 @@ class Diagnostician {
       find_cause(episode);
       if (is_noise(episode)) continue;
       if (may_be_aftermath(episode)) blame_earlier_faults(run_, episode);
+      episode.stayed_down = find_stayed_down(run_, episode);
+      if (episode.stayed_down && attributor != nullptr)
+        episode.stayed_down->cured_outage = attributor->cured_outage(run_, episode);
       diagnosis_.episodes.push_back(std::move(episode));
     }
     drop_false_remedies(diagnosis_.episodes);

@@ -6,11 +6,13 @@
 
 namespace faultline {
 
-/// Tests rival triggers by reruns (sim/experiment/attribution).
+/// Tests rival triggers and cures by reruns (sim/experiment/attribution).
 struct Attributor {
   virtual ~Attributor() = default;
   /// Leaves in each trigger that it can test only what the harm needs. The worst come first.
   virtual void attribute(const Run& run, std::span<Episode> episodes) = 0;
+  /// The outage of an episode that has `stayed_down`, if its service had those timeouts.
+  virtual std::optional<Duration> cured_outage(const Run& run, const Episode& episode) = 0;
 };
 
 /// A diagnosis whose other members add_diagnosis() has yet to put into its record.

@@ -132,6 +132,20 @@ struct StaleSource {
   bool blames_replicas() const { return kind == StaleKind::replica || filled_stale; }
 };
 
+/// A service was down until the end of a fault, although its store was back.
+struct StayedDown {
+  static constexpr const char* timeout = "5s";  ///< A rerun tries this and `connect_timeout`.
+
+  OwnerId service = no_owner;
+  OwnerId store = no_owner;
+  Blockage cause;
+  std::string driver;
+  Duration store_outage{};
+  Time until{};
+  std::string connect_timeout;
+  std::optional<Duration> cured_outage{};  ///< It is set if there was such a rerun.
+};
+
 /// A time in which a workload was worse off than usual, or a service was behind.
 struct Episode {
   OwnerId of = no_owner;
@@ -150,6 +164,7 @@ struct Episode {
   std::optional<Amplifier> amplifier{};
   std::vector<ReasonLog::Entry> changes{};
   std::optional<StaleSource> stale{};
+  std::optional<StayedDown> stayed_down{};
   std::optional<OwnerId> split_brain{};  ///< a service that had two leaders at once
   bool metastable = false;
   double wasted =

@@ -8,7 +8,6 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "sim/components/rpc/library/settings.hpp"
 #include "sim/core/lists.hpp"
 #include "sim/core/plain_text.hpp"
 #include "sim/run/diagnosis/reigns.hpp"
@@ -17,6 +16,7 @@
 #include "sim/run/metrics/tcp_obstacles.hpp"
 #include "sim/run/result/architecture.hpp"
 #include "sim/run/wording.hpp"
+#include "sim/scenario/presets/drivers.hpp"
 #include "sim/scenario/presets/preset_wording.hpp"
 #include "sim/scenario/schema/parameter_roles.hpp"
 
@@ -33,23 +33,14 @@ bool is_clients_choice(const ObstacleKind& kind) {
   return std::ranges::contains(names, kind.name) && &kind != &peer_backs_off;
 }
 
-/// Whether `driver_connect_timeout` is what ends the attempts of `caller` at a silent node.
-bool has_driver_connect_timeout(const ServiceSettings& caller, const ServiceSettings& called) {
-  return routes_shards(*called.model) && called.library == nullptr &&
-         is_set_to(caller, ParameterInfo::Role::client_mode, "driver") &&
-         caller.parameter("connect_timeout") == ParameterValue() &&
-         parse_duration(std::get<std::string>(caller.parameter("timeout"))) >
-             driver_connect_timeout;
-}
-
 /// What the library does to meet such an obstacle, as a relative clause; empty if that is unclear.
-std::string habit_of(const LibrarySettings& library, const ObstacleKind& kind) {
+std::string habit_of(const ClientPolicy& library, const ObstacleKind& kind) {
   if (&kind == &obstacles::finding_leader && library.connect_timeout &&
-      library.discovery != LibrarySettings::Discovery::monitor)
+      library.discovery != ClientPolicy::Discovery::monitor)
     return fmt::format(", which waits up to {:g} s for a silent node",
                        seconds(*library.connect_timeout));
   if (kind.name == "reconnecting" || &kind == &obstacles::finding_leader) return "";
-  if (library.discovery == LibrarySettings::Discovery::round_robin)
+  if (library.discovery == ClientPolicy::Discovery::round_robin)
     return ", which keeps unresponsive nodes in its round robin";
   if (library.is_token_aware()) return ", which is slow to give up on silent nodes";
   return library.ordered ? ", which sends all requests over one connection" : "";
@@ -230,9 +221,8 @@ const Blockage* CauseWording::due_to_driver(const Episode& of) const {
   const Blockage* largest = nullptr;
   double share = 0;
   for (const Blockage& each : of.blockages) {
-    if (scenario_.services[each.service].library == nullptr ||
-        connects_slowly(run_, each.example) || !is_clients_choice(*each.example.obstacle.kind) ||
-        !has_driver(caller(of, each.example)))
+    if (connects_slowly(run_, each.example) || !is_clients_choice(*each.example.obstacle.kind) ||
+        !driver(caller(of, each.example), each.service))
       continue;
     share += each.share;
     if (largest == nullptr || each.share > largest->share) largest = &each;
@@ -240,18 +230,19 @@ const Blockage* CauseWording::due_to_driver(const Episode& of) const {
   return share >= min_client_share ? largest : nullptr;
 }
 
-bool CauseWording::has_driver(OwnerId owner) const {
-  return is_service(owner)
-             ? is_set_to(scenario_.services[owner], ParameterInfo::Role::client_mode, "driver")
-             : scenario_.workloads[owner - scenario_.services.size()].client == ClientMode::driver;
+std::optional<ClientPolicy> CauseWording::driver(OwnerId caller, OwnerId service) const {
+  const ServiceSettings& called = scenario_.services[service];
+  if (is_service(caller)) return driver_of(scenario_.services[caller], called);
+  return driver_for(scenario_.workloads[caller - scenario_.services.size()].client, false,
+                    called.drivers.get(), called.library);
 }
 
 std::string CauseWording::detour(OwnerId workload, const RouteTag& tag) const {
-  if (tag.kind != RouteTag::Kind::distance || !has_driver(workload) ||
+  if (tag.kind != RouteTag::Kind::distance ||
       tag.service != target_of(scenario_, workload - scenario_.services.size()))
     return "";
-  const LibrarySettings* const library = scenario_.services[tag.service].library;
-  return library != nullptr && library->discovery == LibrarySettings::Discovery::round_robin
+  const std::optional<ClientPolicy> library = driver(workload, tag.service);
+  return library && library->discovery == ClientPolicy::Discovery::round_robin
              ? library->name + " calls all nodes in round robin"
              : "";
 }
@@ -259,18 +250,9 @@ std::string CauseWording::detour(OwnerId workload, const RouteTag& tag) const {
 std::vector<std::string> CauseWording::assumptions(const Episode& of) const {
   std::vector<std::string> all;
   if (const Blockage* cause = due_to_driver(of)) {
-    const LibrarySettings& library = *scenario_.services[cause->service].library;
+    const ClientPolicy library = *driver(caller(of, cause->example), cause->service);
     all.push_back("that clients use " + library.name +
                   habit_of(library, *cause->example.obstacle.kind) + " (client = driver)");
-  }
-  for (const Blockage& each : of.blockages) {
-    const OwnerId by = caller(of, each.example);
-    if (each.example.obstacle.kind == &obstacles::dead_node && each.share >= min_client_share &&
-        is_service(by) &&
-        has_driver_connect_timeout(scenario_.services[by], scenario_.services[each.service]))
-      add_once(all,
-               fmt::format("that {} gives up on a silent router after {:g} s (connect_timeout)",
-                           name(by), seconds(driver_connect_timeout)));
   }
   for (OwnerId service = 0; service < scenario_.services.size(); ++service) {
     const ServiceSettings& store = scenario_.services[service];
@@ -289,7 +271,7 @@ std::vector<std::string> CauseWording::assumptions(const Episode& of) const {
     if (!store.silence_assumption.empty() && !kills_processes(of.trigger) &&
         !is_by_hand(of.trigger.fault) && !is_by_hand(of.remedy))
       all.push_back(store.silence_assumption);
-    if (!store.client_assumption.empty() && !has_driver(of.of))
+    if (!store.client_assumption.empty() && !driver(of.of, service))
       all.push_back(store.client_assumption);
   }
   return all;

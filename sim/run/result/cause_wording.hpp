@@ -1,9 +1,11 @@
 // The clauses in which a result states its causes, and the assumptions behind them.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
+#include "sim/components/rpc/client_policy.hpp"
 #include "sim/run/diagnosis/diagnosis.hpp"
 
 namespace faultline {
@@ -34,7 +36,7 @@ class CauseWording {
 
  private:
   bool is_service(OwnerId owner) const { return owner < scenario_.services.size(); }
-  bool has_driver(OwnerId owner) const;
+  std::optional<ClientPolicy> driver(OwnerId caller, OwnerId service) const;
   bool kills_processes(const Trigger& trigger) const;
   std::string callers(const BlockedAttempt& attempt) const;
   std::string node_name(const ReasonLog::Entry& event) const;

@@ -160,6 +160,7 @@ class DiagnosisWriter {
     record.no_failover = healed_before_failover(run_, of);
     record.shards = blocked_shards(run_, of);
     record.stopped_nodes = stopped_nodes(of);
+    if (of.stayed_down) record.stayed_down = stayed_down(*of.stayed_down, of.trigger.fault->from);
     if (of.wasted > 0) record.wasted = of.wasted;
     if (of.remedy) record.remedy = fault(*of.remedy);
     if (const StoreOperation* remedy = of.remedy ? operation_of(run_, *of.remedy) : nullptr)
@@ -169,6 +170,17 @@ class DiagnosisWriter {
   }
 
   /// Returns the planned stops that account for at least half of an episode of errors.
+  summary::StayedDown stayed_down(const StayedDown& of, Time from) const {
+    return {name(of.service),
+            name(of.store),
+            of.driver,
+            words_.blockage(of.cause),
+            fmt::format("timeout={} and connect_timeout={}", of.timeout, of.connect_timeout),
+            seconds(of.store_outage),
+            of.cured_outage ? seconds(*of.cured_outage) : summary::Measured::unknown,
+            of.cured_outage && from + *of.cured_outage + run_.interval() < of.until};
+  }
+
   std::optional<summary::StoppedNodes> stopped_nodes(const Episode& of) const {
     if (of.symptom.kind != SymptomKind::errors || is_service(of.of) || !of.delay) return {};
     for (OwnerId i = 0; i < scenario_.services.size(); ++i) {

@@ -313,7 +313,7 @@ void ClusterReader::add_parts(std::vector<ServiceSettings>& parts) const {
     // Other libraries know one replica group only.
     const Preset* const preset = find_preset(store_.preset);
     if (preset != nullptr && preset->driver &&
-        preset->driver->discovery == LibrarySettings::Discovery::monitor)
+        preset->driver->discovery == ClientPolicy::Discovery::monitor)
       router.library = &*preset->driver;
   }
   router.embedded = clients_route;

@@ -1,47 +1,16 @@
 #include "sim/scenario/presets/presets.hpp"
 
 #include <algorithm>
-#include <map>
 #include <stdexcept>
 
 #include "sim/core/lists.hpp"
 #include "sim/core/units.hpp"
 #include "sim/scenario/json/strict.hpp"
+#include "sim/scenario/presets/drivers.hpp"
 #include "sim/scenario/presets/preset_files.hpp"
 
 namespace faultline {
 namespace {
-
-LibrarySettings parse_driver(const Json& json) {
-  using Discovery = LibrarySettings::Discovery;
-  const std::map<std::string, Discovery> discoveries{{"round_robin", Discovery::round_robin},
-                                                     {"monitor", Discovery::monitor},
-                                                     {"host_list", Discovery::host_list},
-                                                     {"sentinel", Discovery::sentinel},
-                                                     {"token_aware", Discovery::token_aware}};
-  using Leases = LibrarySettings::Leases;
-  const std::map<std::string, Leases> leases{
-      {"none", Leases::none}, {"keep_alive", Leases::keep_alive}, {"session", Leases::session}};
-  const auto duration = [&](const char* key) -> std::optional<Duration> {
-    if (!json.contains(key)) return std::nullopt;
-    return parse_duration(json.at(key).get<std::string>());
-  };
-  return {.name = json.at("name").get<std::string>(),
-          .discovery = discoveries.at(json.at("discovery").get<std::string>()),
-          .connect_timeout = duration("connect_timeout"),
-          .silence_timeout = duration("silence_timeout"),
-          .reconnect_delay = duration("reconnect_delay"),
-          .ordered = json.value("ordered", false),
-          .leases = leases.at(json.value("leases", "none")),
-          .reconnect_factor = json.value("reconnect_factor", 1.0),
-          .max_reconnect_delay = duration("max_reconnect_delay"),
-          .reconnect_jitter = json.value("reconnect_jitter", 0.0),
-          .deny_list = json.value("deny_list", false),
-          .request_timeout = duration("request_timeout"),
-          .selection_timeout = duration("selection_timeout"),
-          .server_timeout = json.value("server_timeout", false),
-          .retries_once = json.value("retries_once", false)};
-}
 
 std::vector<PresetDefault> parse_defaults(const Json& list) {
   std::vector<PresetDefault> defaults;
@@ -77,10 +46,7 @@ Preset parse_preset(std::string_view name, const Json& json) {
   preset.wording = json.value("wording", Json::object());
   preset.nodes = json.value("nodes", preset.nodes);
   preset.one_region = json.value("one_region", "");
-  if (json.contains("driver")) {
-    preset.driver = parse_driver(json.at("driver"));
-    json.at("driver").at("basis").get_to(preset.driver_basis);
-  }
+  if (json.contains("driver")) preset.driver = parse_driver(json.at("driver"));
   if (json.contains("tcp")) {
     const Json& tcp = json.at("tcp");
     preset.tcp = {parse_duration(tcp.at("timeout").get<std::string>()),

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/components/rpc/library/settings.hpp"
+#include "sim/components/rpc/client_policy.hpp"
 #include "sim/components/transport/tcp_settings.hpp"
 #include "sim/scenario/json/json.hpp"
 
@@ -61,8 +61,7 @@ struct Preset {
   Json wording;       ///< its own texts for the model's causes, by their IDs
   std::size_t nodes = 0;   ///< on hosts of its own; 0: one in each zone
   std::string one_region;  ///< if not empty, why its nodes are all in one region
-  std::optional<LibrarySettings> driver;
-  std::string driver_basis;
+  std::optional<ClientPolicy> driver;
   TcpSettings tcp;
   std::string tcp_timeout_parameter;  ///< if not empty, its value is the timeout
   std::string tcp_basis;

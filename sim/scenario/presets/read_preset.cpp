@@ -258,29 +258,30 @@ void answer_real_names(Reading& reading, const Preset& preset, const ParameterLi
 }
 
 void note_clients(Scenario& scenario) {
-  const auto note = [&](std::uint32_t called, bool is_driver) {
+  const auto note = [&](std::uint32_t called, bool is_driver, bool is_application) {
     ServiceSettings& service = scenario.services[called];
     if (!is_driver && service.library != nullptr && service.nodes_each() > 1) {
       service.client_assumption =
           fmt::format(R"({} (set "client": "driver" for {}))",
                       service.part_of.empty() ? "a well-tuned client"
                                               : "clients that avoid a router only after a timeout",
-                      service.library->name);
+                      is_application ? service.drivers->front().name : service.library->name);
       add_once(service.failover_assumptions, service.client_assumption);
     }
   };
   for (std::size_t workload = 0; workload < scenario.workloads.size(); ++workload) {
-    const ClientMode client = scenario.workloads[workload].client;
+    const ClientChoice& client = scenario.workloads[workload].client;
     ServiceSettings& target = scenario.services[target_of(scenario, workload)];
-    if (client == ClientMode::driver && target.library == nullptr)
+    if (client == ClientMode::driver && client.drivers.empty() && target.library == nullptr)
       add_once(target.notes, R"(it has no "driver" of its own, so its clients use the default)");
     if (client != ClientMode::naive)
-      note(target_of(scenario, workload), client == ClientMode::driver);
+      note(target_of(scenario, workload), client == ClientMode::driver, false);
   }
   for (const ServiceSettings& caller : scenario.services) {
     const Json client = to_json(value_in_role(caller, ParameterInfo::Role::client_mode));
     if (client != "driver" && client != "failover") continue;
-    for (const std::uint32_t called : caller.upstreams) note(called, client == "driver");
+    for (const std::uint32_t called : caller.upstreams)
+      note(called, client == "driver", caller.model->has_endpoints());
   }
 }
 

@@ -14,6 +14,7 @@
 #include "sim/scenario/cluster/leader_placement.hpp"
 #include "sim/scenario/cluster/read_cluster.hpp"
 #include "sim/scenario/presets/aliases.hpp"
+#include "sim/scenario/presets/drivers.hpp"
 #include "sim/scenario/presets/read_preset.hpp"
 #include "sim/scenario/prices/pricing.hpp"
 #include "sim/scenario/reader/draft.hpp"
@@ -205,6 +206,20 @@ bool is_doubtful(const Reading& reading, const ServiceSettings& service, const s
     const bool mentioned = problem.message.find(name) != std::string::npos;
     return mentioned && reading.is_at_fault(pointer_to(pointer, name));
   });
+}
+
+/// A router calls single shards, which have no drivers.
+void check_client(Reading& reading, const ServiceSettings& service, const std::string& services) {
+  if (service.model == nullptr || reading.count() > 0) return;
+  const ParameterValue client = value_in_role(service, ParameterInfo::Role::client_mode);
+  if (client == ParameterValue()) return;
+  auto called = collect(service.upstreams, [&](std::uint32_t each) -> const ServiceSettings* {
+    return &reading.scenario.services[each];
+  });
+  if (routes_shards(*service.model)) called.clear();
+  reading.attempt(pointer_to(pointer_to(services, service.written_name()),
+                             written_key(reading.scenario.services, service, "client")),
+                  [&] { check_drivers(client_of(client), called); });
 }
 
 void settle(Reading& reading, ServiceSettings& service, const std::string& pointer) {
@@ -597,6 +612,8 @@ void read_services(Reading& reading, ObjectReader& root) {
   for (const auto& [name, value] : at->value->items()) {
     read_upstreams(reading, services[position++], {&value, pointer_to(at->pointer, name)});
   }
+  assign_drivers(services);
+  for (const ServiceSettings& service : services) check_client(reading, service, at->pointer);
   Settling(reading, at->pointer).all();
   const auto& settled = reading.settled;
   if (std::find(settled.begin(), settled.end(), false) != settled.end()) return;

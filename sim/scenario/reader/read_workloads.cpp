@@ -7,8 +7,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "sim/components/rpc/library/settings.hpp"
 #include "sim/scenario/cluster/cluster.hpp"
+#include "sim/scenario/presets/drivers.hpp"
 #include "sim/scenario/reader/check_kinds.hpp"
 #include "sim/scenario/reader/read_load.hpp"
 #include "sim/scenario/reader/read_stages.hpp"
@@ -140,9 +140,10 @@ class WorkloadReader {
   void defer_to_driver(ObjectReader& object) {
     const ServiceSettings* target = settled_target();
     if (target == nullptr) return;
-    if (settings_.client == ClientMode::driver && target->library != nullptr) {
-      return refuse_beside_library(object, *target->library);
-    }
+    reading_.attempt(object.at("client"), [&] { check_drivers(settings_.client, {&target, 1}); });
+    const auto driver = driver_for(settings_.client, false, target->drivers.get(), target->library);
+    if (driver && driver->discovery != ClientPolicy::Discovery::none)
+      return refuse_contact(object, *driver);
     if (!target->model->has_driver()) return;
     if (!object.has("timeout")) {
       settings_.timeout = std::chrono::minutes(5);
@@ -165,26 +166,21 @@ class WorkloadReader {
     }
   }
 
-  void refuse_beside_library(ObjectReader& object, const LibrarySettings& library) {
-    const WorkloadSettings plain;
-    for (const auto& [key, changed] :
-         {std::pair{"hedge_after", settings_.hedge_after != plain.hedge_after},
-          {"contact", settings_.contact != plain.contact}}) {
-      if (!changed) continue;
-      // Its choice of nodes is a policy that applications can replace.
-      if (library.is_token_aware()) {
-        settings_.client = ClientMode::failover;
-        std::ranges::find(reading_.scenario.services, settings_.target, &ServiceSettings::name)
-            ->notes.push_back(
-                fmt::format(R"({} sets "{}", and so uses the default client instead of {})",
-                            settings_.name, key, library.name));
-        continue;
-      }
-      reading_.problem(object.at(key),
-                       fmt::format(R"(has no effect with "client": "driver", since {} chooses the )"
-                                   "nodes (remove one of them)",
-                                   library.name));
+  void refuse_contact(ObjectReader& object, const ClientPolicy& driver) {
+    if (settings_.contact == WorkloadSettings().contact) return;
+    if (!driver.is_token_aware()) {
+      return reading_.problem(
+          object.at("contact"),
+          fmt::format(R"(has no effect with "client": "driver", since {} chooses the )"
+                      "nodes (remove one of them)",
+                      driver.name));
     }
+    // Its choice of nodes is a policy that applications can replace.
+    settings_.client = ClientMode::failover;
+    std::ranges::find(reading_.scenario.services, settings_.target, &ServiceSettings::name)
+        ->notes.push_back(
+            fmt::format(R"({} sets "contact", and so uses the default client instead of {})",
+                        settings_.name, driver.name));
   }
 
   /// Of a service with opaque data, the default mix has only what it serves.

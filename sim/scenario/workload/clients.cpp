@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "sim/components/naming/resolver.hpp"
-#include "sim/components/rpc/library/settings.hpp"
+#include "sim/components/rpc/client_policy.hpp"
 #include "sim/components/transactions/route.hpp"
 #include "sim/components/transport/tcp_layer.hpp"
 #include "sim/core/to_size.hpp"
@@ -62,6 +62,7 @@ Upstream called_by_clients(const Service& target, const Upstream& mapped) {
   called.model = target.settings().model;
   called.parameters = target.settings().parameters.get();
   called.library = target.settings().library;
+  called.drivers = target.settings().drivers;
   called.monitor = target.monitor();
   called.front_door =
       mapped.nodes.empty() ? called.model->front_door(called.parameters) : mapped.front_door;

@@ -173,7 +173,7 @@ struct WorkloadSettings {
   PageSettings page;
   Criticality criticality = Criticality::critical;
   Duration timeout = std::chrono::milliseconds(500);  ///< of one attempt
-  ClientMode client = ClientMode::failover;
+  ClientChoice client;
   RetrySettings retry;
   std::optional<double> retry_budget{};  ///< as a share of the requests
   ConnectionSettings connection;         ///< each session has connections of its own

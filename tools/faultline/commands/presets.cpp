@@ -5,6 +5,7 @@
 
 #include "sim/core/lists.hpp"
 #include "sim/scenario/json/json_parser.hpp"
+#include "sim/scenario/presets/drivers.hpp"
 #include "sim/scenario/presets/real_names.hpp"
 
 #include "tools/faultline/terminal/layout.hpp"
@@ -77,8 +78,15 @@ void print_preset(const Preset& preset, const ParameterList& parameters) {
   if (!settings.empty()) print_section("Settings that --set translates (* is any value)", settings);
   if (preset.driver) {
     print_section(R"(With "client": "driver")",
-                  {fmt::format("{}. {}", preset.driver->name, preset.driver_basis)});
+                  {fmt::format("{}. {}", preset.driver->name, preset.driver->basis)});
   }
+  std::vector<std::string> drivers;
+  for (const ClientPolicy& each : drivers_of(preset.name)) {
+    drivers.push_back(fmt::format("{}{}. {}", each.client.empty() ? "" : each.client + ": ",
+                                  each.name, each.basis));
+  }
+  if (!drivers.empty())
+    print_section("Drivers of an application (the first is its default)", drivers);
   if (!preset.tcp_basis.empty()) {
     print_section("TCP between nodes",
                   {fmt::format("A silent connection is reset after {}. {}",

@@ -14,6 +14,7 @@
 #include "sim/experiment/cap/partitions.hpp"
 #include "sim/experiment/refuse.hpp"
 #include "sim/scenario/json/standardized.hpp"
+#include "sim/scenario/presets/drivers.hpp"
 #include "sim/scenario/presets/real_names.hpp"
 #include "sim/scenario/reader/reader.hpp"
 #include "sim/scenario/schema/metric_ref.hpp"
@@ -389,7 +390,8 @@ void Question::add_incident(Edit& option, const Scenario& calm) {
 /// A driver with a list of hosts stays with one replica, whereas a fleet of clients uses them all.
 void Question::spread_replica_reads() {
   const auto caller = std::ranges::find_if(line_.parts, [&](const Link& each) {
-    return member_at(document_.root(), {"services", each.service, "client"}) == "driver";
+    const Json& client = member_at(document_.root(), {"services", each.service, "client"});
+    return !client.is_null() && client != "failover" && client != "naive";
   });
   const std::string client = caller == line_.parts.end()
                                  ? "/workloads/clients/client"
@@ -400,9 +402,18 @@ void Question::spread_replica_reads() {
       !db.contains("read_from") || db.at("read_from") == "leader")
     return;
   if (preset->driver->multiplexes() ||
-      preset->driver->discovery == LibrarySettings::Discovery::monitor)
+      preset->driver->discovery == ClientPolicy::Discovery::monitor)
     return;
   const bool prefers_replicas = string_at(db, {"read_from"}).ends_with("followers");
+  if (caller != line_.parts.end()) {
+    const Json& own = member_at(document_.root(), {"services", caller->service});
+    if (own.at("client") != "driver") return;
+    // An application has no other timeout by which it would leave a silent node.
+    if (caller->part.role == "application" && !own.contains("connect_timeout")) {
+      document_.set("/services/" + caller->service + "/connect_timeout",
+                    print_duration(*drivers_of(preset->name).front().connect_timeout));
+    }
+  }
   document_.set(client, "failover");
   // The nearest replica would take all the reads of its zone, however many other zones have.
   const std::string contact = "/workloads/clients/contact";

@@ -89,7 +89,7 @@ std::pair<std::map<OperationKind, double>, KeySettings> requests_of(
 bool asks_all_nodes(const Scenario& scenario) {
   const Preset* const preset = find_preset(scenario.services.front().preset);
   return scenario.workloads.front().client == ClientMode::driver && preset != nullptr &&
-         preset->driver && preset->driver->discovery == LibrarySettings::Discovery::round_robin;
+         preset->driver && preset->driver->discovery == ClientPolicy::Discovery::round_robin;
 }
 
 }  // namespace

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "sim/components/transport/tcp_layer.hpp"
+#include "sim/model/context.hpp"
 #include "sim/model/node.hpp"
 
 namespace faultline {
@@ -18,24 +19,25 @@ constexpr Duration repeat_after = std::chrono::seconds(30);
 /// begins, which should not decide where clients connect.
 constexpr Duration boot_time = std::chrono::seconds(1);
 
-Task<> keeping_alive([[maybe_unused]] std::shared_ptr<ClientLibrary> library, Task<> task) {
+Task<> keeping_alive([[maybe_unused]] std::shared_ptr<Peers> library, Task<> task) {
   co_await std::move(task);
 }
 
 }  // namespace
 
-std::shared_ptr<ClientLibrary> ClientLibrary::make(const LibrarySettings& settings,
-                                                   Endpoint& client,
-                                                   const std::vector<EndpointId>& nodes) {
-  const bool to_every_node = settings.discovery == LibrarySettings::Discovery::round_robin ||
-                             settings.discovery == LibrarySettings::Discovery::monitor;
-  if (to_every_node) return connect_to_every_node(settings, client, nodes);
-  auto first = connect_to_one_node(settings, client, nodes);
+std::shared_ptr<ClientLibrary> ClientLibrary::make(const ClientPolicy& policy, Endpoint& client,
+                                                   const Upstream& store) {
+  using enum ClientPolicy::Discovery;
+  const std::vector<EndpointId>& nodes = store.nodes;
+  if (policy.is_token_aware()) return connect_to_replicas(policy, client, store);
+  if (policy.discovery == round_robin || policy.discovery == monitor)
+    return connect_to_every_node(policy, client, nodes);
+  auto first = connect_to_one_node(policy, client, nodes);
   const auto hosts = first->connections_.begin();
-  for (std::ptrdiff_t i = 1; settings.ordered && i < std::ssize(nodes); ++i) {
+  for (std::ptrdiff_t i = 1; policy.ordered && i < std::ssize(nodes); ++i) {
     if (hosts[i].distance > hosts[0].distance) continue;
     const auto& other =
-        first->other_processes_.emplace_back(connect_to_one_node(settings, client, nodes));
+        first->other_processes_.emplace_back(connect_to_one_node(policy, client, nodes));
     std::ranges::rotate(other->connections_, other->connections_.begin() + i);
   }
   return first;
@@ -49,11 +51,9 @@ ClientLibrary& ClientLibrary::process_of(std::uint32_t session) {
   return number == 0 ? *this : *other_processes_[number - 1];
 }
 
-ClientLibrary::ClientLibrary(const LibrarySettings& settings, Endpoint& client,
+ClientLibrary::ClientLibrary(const ClientPolicy& policy, Endpoint& client,
                              const std::vector<EndpointId>& nodes)
-    : settings_(settings),
-      client_(client),
-      choices_(client.world().seed, "driver/" + client.name()) {
+    : Peers(client, policy), choices_(client.world().seed, "driver/" + client.name()) {
   const World& world = client.world();
   for (std::size_t i = 0; i < nodes.size(); ++i) {
     // Clients differ in which of equally near nodes they try first.
@@ -64,11 +64,25 @@ ClientLibrary::ClientLibrary(const LibrarySettings& settings, Endpoint& client,
                       std::ranges::min_element(connections_, {}, &Connection::distance));
 }
 
-Task<std::optional<EndpointId>> ClientLibrary::node_for(bool reads, Duration timeout) {
+std::optional<EndpointId> ClientLibrary::pick(const Request& request, EndpointId tried,
+                                              Duration timeout) {
+  const Connection* const chosen = choose(request, tried, timeout);
+  if (chosen == nullptr || chosen->stalled || dead_connections_ > 0) return std::nullopt;
+  return chosen->node;
+}
+
+Task<std::optional<EndpointId>> ClientLibrary::wait_for_node(const Request& request,
+                                                             EndpointId tried, Duration timeout,
+                                                             Duration wait) {
+  if (dead_connections_ > 0) {
+    --dead_connections_;
+    co_return std::nullopt;
+  }
+  const bool reads = request.reads();
   const Time began = now();
-  Time deadline = began + std::min(timeout, settings_.selection_timeout.value_or(timeout));
+  Time deadline = began + wait;
   for (Connection* chosen = nullptr;;) {
-    if (chosen == nullptr || !chosen->takes(reads)) chosen = choose(reads, timeout);
+    if (chosen == nullptr || !chosen->takes(reads)) chosen = choose(request, tried, timeout);
     if (chosen != nullptr && !chosen->stalled) co_return chosen->node;
     if (now() >= deadline) co_return std::nullopt;
     const std::uint64_t next = changes_ + 1;
@@ -80,64 +94,37 @@ Task<std::optional<EndpointId>> ClientLibrary::node_for(bool reads, Duration tim
   }
 }
 
-bool ClientLibrary::must_open(EndpointId node) {
-  const TcpLayer* const tcp = TcpLayer::of(client_.world());
-  if (tcp == nullptr || settings_.multiplexes()) return false;
-  const Connection* const connection = connection_to(node);
-  return connection != nullptr && connection->idle == 0 &&
-         tcp->may_delay_handshake(client_.id(), node);
-}
-
-Task<bool> ClientLibrary::open(EndpointId node, Duration timeout) {
-  Connection& connection = *connection_to(node);
-  const Time began = now();
-  // With sentinels, connect_timeout is that of a sentinel.
-  if (settings_.discovery != LibrarySettings::Discovery::sentinel)
-    timeout = std::min(timeout, settings_.connect_timeout.value_or(timeout));
-  ++connection.in_flight;
-  opening(connection);
-  auto replies =
-      ask<Discoverable>(client_, std::span(&node, 1), Hello{},
-                        TcpLayer::of(client_.world())->handshake(client_.id(), node).get());
-  bool answered = co_await replies.until(1, timeout);
-  if (answered) {  // MongoDB's hello, PostgreSQL's startup message, Redis's CLIENT SETINFO
-    auto greeting = ask<Discoverable>(client_, std::span(&node, 1), Hello{});
-    answered = co_await greeting.until(1, began + timeout - now());
-  }
-  if (answered) {
-    --connection.in_flight;
-    ++connection.idle;
-  } else {
-    ended(node, false, began, nullptr);
-  }
-  co_return answered;
-}
-
-void ClientLibrary::sending(EndpointId node) {
+void ClientLibrary::mark_down(EndpointId node) {
+  set_down(node, true);
   Connection* const connection = connection_to(node);
-  if (connection == nullptr) return;
-  ++connection->in_flight;
-  if (connection->idle > 0) --connection->idle;
+  if (connection == nullptr || !connection->role) return;
+  connection->role.reset();
+  closed(*connection, true);
 }
 
-void ClientLibrary::ended(EndpointId node, bool reads, Time sent, const Response* response) {
-  Connection* const connection = connection_to(node);
+void ClientLibrary::sending(EndpointId node, bool /*reads*/) {
+  if (Connection* const connection = connection_to(node)) ++connection->in_flight;
+}
+
+void ClientLibrary::ended(const PeerRequest& request, const Response* response) {
+  Connection* const connection = connection_to(request.node);
   if (connection == nullptr) return;
   --connection->in_flight;
-  if (!connection->role) return;
+  // Only a token-aware driver goes on counting a request that another node has answered.
+  if (!connection->role || (request.overtaken && !policy_->is_token_aware())) return;
   if (response == nullptr) {
-    if (connection->last_answer < sent || settings_.ordered) timed_out(*connection, sent);
+    if (connection->last_answer < request.at || policy_->ordered)
+      timed_out(*connection, request.at);
     return;
   }
   connection->last_answer = now();
-  ++connection->idle;
   // A replica also turns away the reads of a session that needs the leader.
-  const bool has_lost_role =
-      response->error == Error::not_leader && (!reads || connection->leads() || settings_.ordered);
-  if (has_lost_role || response->error == Error::connection_refused ||
-      response->error == Error::connection_reset) {
+  const bool has_lost_role = response->error == Error::not_leader &&
+                             (!request.reads || connection->leads() || policy_->ordered);
+  if (has_lost_role || is_connection_error(response->error)) {
+    if (policy_->keeps_open && !policy_->test_after) dead_connections_ = policy_->pool_size;
     connection->role.reset();
-    closed(*connection);
+    closed(*connection, false);
   }
 }
 
@@ -146,17 +133,12 @@ EndpointId ClientLibrary::stalled_node() const {
   return found == connections_.end() ? no_endpoint : found->node;
 }
 
-bool ClientLibrary::is_last_resort(EndpointId node) {
-  const Connection* const connection = connection_to(node);
-  return connection != nullptr && connection->role && connection->role->last_resort;
+bool ClientLibrary::is_last_resort(EndpointId node) const {
+  const auto found = std::ranges::find(connections_, node, &Connection::node);
+  return found != connections_.end() && found->role && found->role->last_resort;
 }
 
-Transport* ClientLibrary::transport_to(EndpointId node) const {
-  TcpLayer* const tcp = TcpLayer::of(client_.world());
-  return tcp != nullptr && settings_.multiplexes() ? tcp->connect(client_.id(), node) : nullptr;
-}
-
-Task<> ClientLibrary::connect(Connection& connection, Duration timeout) {
+Task<> ClientLibrary::open(Connection& connection, Duration timeout) {
   co_await ask_role(connection, timeout, true);
   while (now() < Time{boot_time} && connection.role && connection.role->leader == no_endpoint) {
     co_await Sleep(client_, std::chrono::milliseconds(1));
@@ -165,15 +147,15 @@ Task<> ClientLibrary::connect(Connection& connection, Duration timeout) {
 }
 
 Task<> ClientLibrary::refresh(Connection& connection, Duration silent) {
-  return ask_role(connection, *settings_.silence_timeout - silent, false);
+  return ask_role(connection, *policy_->silence_timeout - silent, false);
 }
 
 Duration ClientLibrary::reconnect_delay(int failures) {
-  const Duration first = *settings_.reconnect_delay;
+  const Duration first = *policy_->reconnect_delay;
   const double delay =
-      std::min(seconds(first) * std::pow(settings_.reconnect_factor, std::max(failures - 1, 0)),
-               seconds(settings_.max_reconnect_delay.value_or(first)));
-  return from_seconds(delay * (1 + settings_.reconnect_jitter * choices_.uniform(-1, 1)));
+      std::min(seconds(first) * std::pow(policy_->reconnect_factor, std::max(failures - 1, 0)),
+               seconds(policy_->max_reconnect_delay.value_or(first)));
+  return from_seconds(delay * (1 + policy_->reconnect_jitter * choices_.uniform(-1, 1)));
 }
 
 Task<> ClientLibrary::ask_role(Connection& connection, Duration timeout, bool connects) {
@@ -192,7 +174,7 @@ Task<> ClientLibrary::ask_role(Connection& connection, Duration timeout, bool co
   connection.role.reset();
   if (replies.size() > 0 && replies.begin()->reply.running)
     connection.role = replies.begin()->reply;
-  if (!connection.role) connection.idle = 0;
+  set_down(connection.node, !connection.role);
 }
 
 ClientLibrary::Connection* ClientLibrary::connection_to(EndpointId node) {
@@ -206,9 +188,7 @@ void ClientLibrary::fail_requests(bool reads, Duration search_time) {
 }
 
 void ClientLibrary::run_in_background(Task<> task) {
-  const Cause cause = std::exchange(client_.world().cause, {});
-  client_.tasks().spawn(keeping_alive(shared_from_this(), std::move(task)));
-  client_.world().cause = cause;
+  spawn_apart(keeping_alive(shared_from_this(), std::move(task)));
 }
 
 }  // namespace faultline

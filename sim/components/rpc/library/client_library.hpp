@@ -1,6 +1,5 @@
-// "client": "driver": the connections of one client process to the nodes of a service, managed as a
-// real client library does (settings.hpp). It takes the place of node selection and NodeHealth;
-// timeouts, retries and circuit breakers stay the caller's.
+// How a real driver picks a node (ClientPolicy::discovery): by the roles that the nodes report. It
+// takes the place of NodeSelection and NodeHealth.
 #pragma once
 
 #include <array>
@@ -11,8 +10,9 @@
 #include <vector>
 
 #include "sim/components/replication/waiting.hpp"
+#include "sim/components/rpc/client_policy.hpp"
 #include "sim/components/rpc/library/hello.hpp"
-#include "sim/components/rpc/library/settings.hpp"
+#include "sim/components/rpc/peers.hpp"
 #include "sim/core/flat_map.hpp"
 #include "sim/core/random.hpp"
 #include "sim/core/task.hpp"
@@ -22,42 +22,29 @@ namespace faultline {
 
 struct Upstream;
 
-class ClientLibrary : public std::enable_shared_from_this<ClientLibrary> {
+class ClientLibrary : public Peers {
  public:
-  /// `settings` and `client` must outlive it.
-  static std::shared_ptr<ClientLibrary> make(const LibrarySettings& settings, Endpoint& client,
-                                             const std::vector<EndpointId>& nodes);
-  ClientLibrary(const LibrarySettings& settings, Endpoint& client,
-                const std::vector<EndpointId>& nodes);
-  ClientLibrary(const ClientLibrary&) = delete;
-  ClientLibrary& operator=(const ClientLibrary&) = delete;
-  virtual ~ClientLibrary() = default;
+  /// Precondition: the policy has a discovery.
+  static std::shared_ptr<ClientLibrary> make(const ClientPolicy& policy, Endpoint& client,
+                                             const Upstream& store);
+  ClientLibrary(const ClientPolicy& policy, Endpoint& client, const std::vector<EndpointId>& nodes);
 
-  const LibrarySettings& settings() const { return settings_; }
   /// The sessions of a workload stand for many processes. If a process has only one connection,
   /// they are dealt to one process for each of the nearest nodes.
   ClientLibrary& process_of(std::uint32_t session);
-  /// The node for a request, as soon as a connection can carry it. None if none can in time.
-  Task<std::optional<EndpointId>> node_for(bool reads, Duration timeout);
-  /// Whether the pool has no idle connection to `node`, and opening one may take time.
-  bool must_open(EndpointId node);
-  /// Adds a connection to the pool. False after the connect timeout, or after `timeout`.
-  Task<bool> open(EndpointId node, Duration timeout);
-  void sending(EndpointId node);
-  /// The connection that all requests to `node` share; null if there is none.
-  Transport* transport_to(EndpointId node) const;
-  /// A request that was sent at `sent` has ended: with `response`, or null for a timeout.
-  void ended(EndpointId node, bool reads, Time sent, const Response* response);
-  /// A token-aware library uses this instead of node_for(). It avoids `tried` if it can.
-  virtual std::optional<EndpointId> coordinator_for(Key /*key*/, EndpointId /*tried*/) {
-    return std::nullopt;
-  }
-  /// Whether it asks another node after this answer from the last of `asked` nodes.
-  virtual bool retries(const Response& /*answer*/, int /*asked*/) const { return false; }
+  /// The node that can take the request now, if there is one. It avoids `tried` if it can. A search
+  /// that this begins has `timeout` where the policy has none.
+  std::optional<EndpointId> pick(const Request& request, EndpointId tried, Duration timeout);
+  /// It works like pick(), but waits for up to `wait`.
+  Task<std::optional<EndpointId>> wait_for_node(const Request& request, EndpointId tried,
+                                                Duration timeout, Duration wait);
   /// Returns a node whose connection blocks requests, if there is one.
   EndpointId stalled_node() const;
-  /// Whether `node` has said that it takes reads only if no other node does.
-  bool is_last_resort(EndpointId node);
+
+  void mark_down(EndpointId node) override;
+  bool is_last_resort(EndpointId node) const override;
+  void sending(EndpointId node, bool reads) override;
+  void ended(const PeerRequest& request, const Response* response) override;
 
  protected:
   struct Connection {
@@ -67,7 +54,6 @@ class ClientLibrary : public std::enable_shared_from_this<ClientLibrary> {
     bool stalled = false;              ///< requests queue behind something that has no answer
     Time last_answer = Time::min();
     std::size_t in_flight = 0;
-    std::size_t idle = 0;  ///< open connections in the pool
 
     bool takes(bool reads) const { return role && role->takes(reads); }
     bool leads() const { return role && role->leader == node; }
@@ -75,17 +61,15 @@ class ClientLibrary : public std::enable_shared_from_this<ClientLibrary> {
   /// Stands for a stream of role changes, and for the traffic that would show a dead connection.
   static constexpr Duration poll_interval = std::chrono::milliseconds(500);
 
-  /// The answer to a request has closed it.
-  virtual void closed(Connection& /*connection*/) {}
+  /// An answer, or a connect that has timed out, has closed it.
+  virtual void closed(Connection& /*connection*/, bool /*was_silent*/) {}
   /// Null while there is no connection for such a request.
-  virtual Connection* choose(bool reads, Duration timeout) = 0;
+  virtual Connection* choose(const Request& request, EndpointId tried, Duration timeout) = 0;
   /// A request has timed out, and the connection has answered nothing since it was sent.
   virtual void timed_out(Connection& /*connection*/, Time /*sent*/) {}
-  /// A request begins to open another connection to the same node.
-  virtual void opening(Connection& /*connection*/) {}
 
   /// Opens the connection, or leaves it closed.
-  Task<> connect(Connection& connection, Duration timeout);
+  Task<> open(Connection& connection, Duration timeout);
   /// Asks for the role again, and closes the connection after silence_timeout, of which `silent`
   /// has passed already.
   Task<> refresh(Connection& connection, Duration silent = {});
@@ -93,16 +77,13 @@ class ClientLibrary : public std::enable_shared_from_this<ClientLibrary> {
   Duration reconnect_delay(int failures);
   /// Null if it is no node of the service.
   Connection* connection_to(EndpointId node);
-  /// Runs until the client's process ends, as part of no request.
+  /// The task keeps the library alive.
   void run_in_background(Task<> task);
   void wake_requests() { waiting_.reached(++changes_); }
   /// No host would do, in a search that took `search_time`. A request that came during the search
   /// would have made its own, and so waits as long.
   void fail_requests(bool reads, Duration search_time);
-  Time now() const { return client_.queue().now(); }
 
-  const LibrarySettings& settings_;
-  Endpoint& client_;
   RandomStream choices_;
   /// The nearest node first, and then the others in the order of their numbers.
   std::vector<Connection> connections_;
@@ -112,6 +93,7 @@ class ClientLibrary : public std::enable_shared_from_this<ClientLibrary> {
 
   WaitingLine<std::uint64_t> waiting_;  ///< for the next change
   std::uint64_t changes_ = 0;
+  std::int64_t dead_connections_ = 0;  ///< Each of these will fail one request.
   struct Failure {
     std::uint64_t change = 0;
     Duration search_time{};
@@ -122,14 +104,13 @@ class ClientLibrary : public std::enable_shared_from_this<ClientLibrary> {
 };
 
 /// For the discoveries round_robin and monitor (every_node.cpp).
-std::shared_ptr<ClientLibrary> connect_to_every_node(const LibrarySettings& settings,
-                                                     Endpoint& client,
+std::shared_ptr<ClientLibrary> connect_to_every_node(const ClientPolicy& policy, Endpoint& client,
                                                      const std::vector<EndpointId>& nodes);
 /// For token_aware (token_aware.cpp). The monitor of `store` must be TokenAware.
-std::shared_ptr<ClientLibrary> connect_to_replicas(Endpoint& client, const Upstream& store);
+std::shared_ptr<ClientLibrary> connect_to_replicas(const ClientPolicy& policy, Endpoint& client,
+                                                   const Upstream& store);
 /// For host_list and sentinel (one_node.cpp).
-std::shared_ptr<ClientLibrary> connect_to_one_node(const LibrarySettings& settings,
-                                                   Endpoint& client,
+std::shared_ptr<ClientLibrary> connect_to_one_node(const ClientPolicy& policy, Endpoint& client,
                                                    const std::vector<EndpointId>& nodes);
 
 }  // namespace faultline

@@ -21,11 +21,10 @@ class EveryNode final : public ClientLibrary {
   /// Nodes count as equally near within this round trip (MongoDB: localThresholdMS).
   static constexpr Duration latency_window = std::chrono::milliseconds(15);
 
-  bool is_round_robin() const {
-    return settings_.discovery == LibrarySettings::Discovery::round_robin;
-  }
+  bool is_round_robin() const { return policy_->discovery == ClientPolicy::Discovery::round_robin; }
 
-  Connection* choose(bool reads, Duration timeout) override {
+  Connection* choose(const Request& request, EndpointId tried, Duration timeout) override {
+    const bool reads = request.reads();
     if (!std::exchange(started_, true)) {
       for (Connection& each : connections_) run_in_background(watch(each, timeout));
     }
@@ -36,6 +35,7 @@ class EveryNode final : public ClientLibrary {
     const auto is_spared = [](const Connection* each) { return each->role->last_resort; };
     if (reads && !std::ranges::all_of(usable_, is_spared)) std::erase_if(usable_, is_spared);
     if (usable_.empty()) return nullptr;
+    if (usable_.size() > 1) std::erase(usable_, connection_to(tried));
     if (is_round_robin()) return usable_[turn_++ % usable_.size()];
     const Duration nearest = std::ranges::min(usable_, {}, &Connection::distance)->distance;
     std::erase_if(usable_, [&](const Connection* each) {
@@ -53,8 +53,8 @@ class EveryNode final : public ClientLibrary {
   /// A monitor waits connect_timeout beyond its next heartbeat, and the two make silence_timeout.
   /// The seed decides where in that cycle the run begins.
   Duration since_heartbeat() const {
-    const Duration silence = *settings_.silence_timeout;
-    const Duration period = silence - settings_.connect_timeout.value_or(silence);
+    const Duration silence = *policy_->silence_timeout;
+    const Duration period = silence - policy_->connect_timeout.value_or(silence);
     if (is_round_robin() || period <= Duration::zero()) return {};
     return (now().time_since_epoch() + from_seconds(phase_ * seconds(period))) % period;
   }
@@ -64,7 +64,7 @@ class EveryNode final : public ClientLibrary {
       if (connection.role) {
         co_await refresh(connection, since_heartbeat());
       } else {
-        co_await connect(connection, settings_.connect_timeout.value_or(timeout));
+        co_await open(connection, policy_->connect_timeout.value_or(timeout));
         failures = connection.role ? 0 : failures + 1;
       }
       if (connection.leads()) newest_term_ = std::max(newest_term_, connection.role->term);
@@ -85,10 +85,9 @@ class EveryNode final : public ClientLibrary {
 
 }  // namespace
 
-std::shared_ptr<ClientLibrary> connect_to_every_node(const LibrarySettings& settings,
-                                                     Endpoint& client,
+std::shared_ptr<ClientLibrary> connect_to_every_node(const ClientPolicy& policy, Endpoint& client,
                                                      const std::vector<EndpointId>& nodes) {
-  return std::make_shared<EveryNode>(settings, client, nodes);
+  return std::make_shared<EveryNode>(policy, client, nodes);
 }
 
 }  // namespace faultline

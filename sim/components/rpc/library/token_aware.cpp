@@ -19,8 +19,8 @@ namespace {
 
 class ToReplicas final : public ClientLibrary {
  public:
-  ToReplicas(Endpoint& client, const Upstream& store)
-      : ClientLibrary(*store.library, client, store.nodes),
+  ToReplicas(const ClientPolicy& policy, Endpoint& client, const Upstream& store)
+      : ClientLibrary(policy, client, store.nodes),
         ring_(dynamic_cast<TokenAware&>(*store.monitor)) {
     const auto region_of = [&](const Connection& each) {
       return service_.view().regions[service_.number_of(each.node)];
@@ -34,25 +34,22 @@ class ToReplicas final : public ClientLibrary {
   /// A connection is replaced when so many of its requests have timed out (max-orphan-requests).
   static constexpr std::size_t max_orphans = 256;
 
-  std::optional<EndpointId> coordinator_for(Key key, EndpointId tried) override {
+  Connection* choose(const Request& request, EndpointId tried, Duration /*timeout*/) override {
     const auto is_tried = [&](const Connection* each) { return each->node == tried; };
     plan_.clear();
     const auto add = [&](Connection* each) {
       if (each != nullptr && each->role) plan_.push_back(each);
     };
-    for (const EndpointId replica : service_.replica_nodes(key)) add(connection_to(replica));
+    for (const EndpointId replica : service_.replica_nodes(request.key))
+      add(connection_to(replica));
     if (std::ranges::all_of(plan_, is_tried)) {
       plan_.clear();
       for (Connection& each : connections_) add(&each);
     }
     order_plan();
     std::erase_if(plan_, is_tried);
-    return plan_.empty() ? std::nullopt : std::optional(plan_.front()->node);
+    return plan_.empty() ? nullptr : plan_.front();
   }
-  bool retries(const Response& answer, int asked) const override {
-    return answer.error == Error::unavailable && asked == 1;
-  }
-  Connection* choose(bool /*reads*/, Duration /*timeout*/) override { return nullptr; }
 
   void order_plan() {
     choices_.shuffle(plan_);
@@ -75,18 +72,19 @@ class ToReplicas final : public ClientLibrary {
     if (orphans > max_orphans) connection.role.reset();
     if (orphans == 1) run_in_background(recover(connection, sent));
   }
-  void closed(Connection& connection) override { timed_out(connection, now()); }
+  void closed(Connection& connection, bool /*was_silent*/) override {
+    timed_out(connection, now());
+  }
 
   /// Waits until the connection answers again, or else replaces it.
   Task<> recover(Connection& connection, Time silent_since) {
     if (connection.role) {
       auto heartbeat = ask<Discoverable>(client_, std::span(&connection.node, 1), Hello{},
-                                         transport_to(connection.node));
+                                         shared_connection(connection.node));
       while (connection.role && heartbeat.size() == 0 && connection.last_answer < silent_since) {
         co_await heartbeat.until(1, poll_interval);
         const bool is_refused = heartbeat.size() > 0 && !heartbeat.begin()->reply.running;
-        if (is_refused || now() - silent_since >= settings_.silence_timeout)
-          connection.role.reset();
+        if (is_refused || now() - silent_since >= policy_->silence_timeout) connection.role.reset();
       }
     }
     if (TcpLayer* const tcp = TcpLayer::of(client_.world()); tcp != nullptr && !connection.role)
@@ -97,7 +95,7 @@ class ToReplicas final : public ClientLibrary {
       while (now() < next && !is_announced(connection, attempted))
         co_await Sleep(client_, poll_interval);
       attempted = now();
-      co_await connect(connection, settings_.connect_timeout.value_or(poll_interval));
+      co_await open(connection, policy_->connect_timeout.value_or(poll_interval));
     }
     orphans_.erase(connection.node);
   }
@@ -117,8 +115,9 @@ class ToReplicas final : public ClientLibrary {
 
 }  // namespace
 
-std::shared_ptr<ClientLibrary> connect_to_replicas(Endpoint& client, const Upstream& store) {
-  return std::make_shared<ToReplicas>(client, store);
+std::shared_ptr<ClientLibrary> connect_to_replicas(const ClientPolicy& policy, Endpoint& client,
+                                                   const Upstream& store) {
+  return std::make_shared<ToReplicas>(policy, client, store);
 }
 
 }  // namespace faultline

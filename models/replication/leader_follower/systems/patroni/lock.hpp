@@ -68,7 +68,7 @@ class Lock final : public FailoverProtocol {
   std::size_t acks() const override { return acks_; }
 
  private:
-  using Leases = LibrarySettings::Leases;
+  using Leases = ClientPolicy::Leases;
   static constexpr Duration wal_sender_timeout = std::chrono::seconds(60);
   static constexpr Duration primary_start_timeout = std::chrono::seconds(300);
 

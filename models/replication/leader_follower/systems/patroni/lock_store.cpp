@@ -27,8 +27,8 @@ Key key_of_lock(const Context& context) {
   return first_lock_key + index_of(context.nodes().front());
 }
 
-LibrarySettings::Leases leases_of(const Upstream& store) {
-  return store.library != nullptr ? store.library->leases : LibrarySettings::Leases::none;
+ClientPolicy::Leases leases_of(const Upstream& store) {
+  return store.library != nullptr ? store.library->leases : ClientPolicy::Leases::none;
 }
 
 /// Null if that node of the store is down, or keeps no leases.
@@ -76,7 +76,7 @@ LockStore::LockStore(Context& context, Duration timeout)
       settings_(with_timeout(timeout)),
       caller_(context.endpoint(), context.random(), context.service().upstreams.front(),
               settings_) {
-  if (leases_ == LibrarySettings::Leases::session) session_.emplace(context);
+  if (leases_ == ClientPolicy::Leases::session) session_.emplace(context);
 }
 
 void LockStore::leave(EndpointId member) {
@@ -142,8 +142,7 @@ Task<bool> LockStore::commits(std::uint32_t number, Duration timeout) {
   Attempt attempt(*this);
   const Response response = co_await caller_.call(request, attempt, options);
   if (response.accepted()) co_return true;
-  if (leases_ == LibrarySettings::Leases::none || response.outcome == Outcome::failed)
-    co_return false;
+  if (leases_ == ClientPolicy::Leases::none || response.outcome == Outcome::failed) co_return false;
   co_return co_await commits_later(request.value);
 }
 

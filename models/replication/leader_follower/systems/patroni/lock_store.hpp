@@ -21,7 +21,7 @@ class LockStore {
   /// Whether the store has committed a write in time. `number`: no other write of this replica
   /// group has it. In a store with leases or sessions, one that commits later counts too.
   Task<bool> commits(std::uint32_t number, Duration timeout);
-  LibrarySettings::Leases leases() const { return leases_; }
+  ClientPolicy::Leases leases() const { return leases_; }
   /// Whether the store would renew a lease or session now. Precondition: it has one or the other.
   Task<bool> renews_lease(Duration timeout);
   /// Precondition: the store has sessions. The owner has to ping.
@@ -45,7 +45,7 @@ class LockStore {
   void leave(EndpointId member);
 
   Context& context_;
-  LibrarySettings::Leases leases_;
+  ClientPolicy::Leases leases_;
   std::optional<StoreSession> session_;
   /// As Patroni does, it stays with one member until a request fails there, and then takes the
   /// next. A session has only its server here.

@@ -6,7 +6,7 @@
 namespace faultline::leader_follower {
 
 StoreSession::StoreSession(Context& context)
-    : ClientLibrary(own_settings_, context.endpoint(), context.service().upstreams.front().nodes),
+    : ClientLibrary({}, context.endpoint(), context.service().upstreams.front().nodes),
       random_(context.random()) {
   random_.shuffle(connections_);
 }
@@ -15,7 +15,7 @@ StoreSession::StoreSession(Context& context)
 Task<std::optional<Duration>> StoreSession::ping(Duration loop_wait) {
   const Duration silence =
       std::max<Duration>(loop_wait - std::chrono::seconds(2), std::chrono::seconds(2));
-  own_settings_.silence_timeout = silence;
+  policy_->silence_timeout = silence;
   if (server_ == nullptr) {
     co_await reconnect(std::max<Duration>(loop_wait / 2, std::chrono::seconds(1)));
     // A run begins at any point of the cycle.
@@ -41,7 +41,7 @@ std::optional<EndpointId> StoreSession::server() const {
 Task<> StoreSession::reconnect(Duration timeout) {
   for (std::size_t tried = 1;; ++tried) {
     std::ranges::rotate(connections_, connections_.begin() + 1);
-    co_await connect(connections_.front(), timeout);
+    co_await open(connections_.front(), timeout);
     if (connections_.front().takes(false)) break;
     if (tried % connections_.size() == 0) co_await Sleep(client_, poll_interval);
   }

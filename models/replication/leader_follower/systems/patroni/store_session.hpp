@@ -20,10 +20,9 @@ class StoreSession final : private ClientLibrary {
   std::optional<EndpointId> server() const;
 
  private:
-  Connection* choose(bool, Duration) override { return server_; }
+  Connection* choose(const Request&, EndpointId, Duration) override { return server_; }
   Task<> reconnect(Duration timeout);
 
-  LibrarySettings own_settings_;
   RandomStream& random_;
   Connection* server_ = nullptr;
   Time next_ping_{};
