@@ -10,14 +10,14 @@ bool has_setting(const Event& event) { return !event.setting.empty(); }
 
 Sentences stayed_down_text(const summary::StayedDown& of) {
   const Sentences text =
-      fmt::format("{} {}, but {} stayed down with {}: {}.", of.store,
+      fmt::format("{} {}, but {}, which uses {}, stayed down: {}.", of.store,
                   of.store_outage > 0 ? "was back after " + wording::duration(of.store_outage)
-                                      : "had other nodes",
+                                      : "could still serve",
                   of.service, of.driver, of.because);
   if (!of.cured_outage.known()) return text;
   if (!of.is_cured) return text + fmt::format("It stays down even with {}.", of.cure);
-  return text +
-         fmt::format("With {}, the outage lasts {}.", of.cure, wording::duration(of.cured_outage));
+  return text + fmt::format("With {}, {} is back after {}.", of.cure, of.service,
+                            wording::duration(of.cured_outage));
 }
 
 class EpisodeWording {

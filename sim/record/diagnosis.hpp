@@ -231,12 +231,12 @@ struct StoppedNodes {
   static constexpr auto blanks = R"({"setting": ""})";
 };
 
-/// A service was down until the end of a fault, although its store was back.
+/// A service stayed down long after its store was back.
 struct StayedDown {
   std::string service, store, driver, because, cure;
   Measured store_outage;
-  Measured cured_outage;  ///< A rerun with `cure` had this outage.
-  Flag is_cured;          ///< That outage ended before the fault did.
+  Measured cured_outage;  ///< A rerun with `cure` was back after this long.
+  Flag is_cured;          ///< That is clearly sooner than in this run.
   FAULTLINE_FIELDS(service, store, driver, because, cure, store_outage, cured_outage, is_cured)
 };
 

@@ -270,8 +270,8 @@ Task<Application::Status> Application::run_transaction(const Step& step, Flow& f
   if (step.attempts) retry.attempts = static_cast<int>(*step.attempts);
   const Bytes response_size = flow.response_size;
   Status status = co_await run_atomically(step, flow, scope, last);
-  for (BackoffSequence backoff(retry);
-       status.error == Error::conflict && !status.responded && --retry.attempts > 0;) {
+  for (BackoffSequence backoff(retry); status.error == Error::conflict && !status.responded &&
+                                       --retry.attempts > 0 && clients_[route].withdraw_retry();) {
     emit(EventKind::call_retried, flow.request.key);
     co_await Sleep(context_.endpoint(), backoff.next(random()), resources::backoff);
     flow.response_size = response_size;

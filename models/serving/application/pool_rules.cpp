@@ -90,7 +90,9 @@ void assign_pools(ScenarioDraft& draft, ServiceSettings& service) {
     route.driver = driver_of(service, upstream_of(route)).value_or(ClientPolicy());
     const bool has_one_node = upstream_of(route).hosts.size() == 1 && route.shards.empty();
     if (!route.driver.pool_per_node || has_one_node) route.driver_pool = route.driver.pool_size;
-    waits_for_pool |= route.driver.keeps_open || route.driver.pool_size > 0;
+    waits_for_pool |=
+        (route.driver.keeps_open && route.driver.discovery != ClientPolicy::Discovery::none) ||
+        (route.driver.pool_size > 0 && route.driver.pool_timeout > Duration::zero());
   }
   if (parameters.pool_timeout && !waits_for_pool) {
     draft.refuse(service, "pool_timeout",

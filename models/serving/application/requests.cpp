@@ -136,12 +136,11 @@ CallOptions Application::options_of(const Step& step) const {
           (call.retry_writes || step.attempts) && !step.is_conditional()};
 }
 
-/// A driver whose pool never waits has no such setting.
 Duration Application::pool_timeout(std::uint32_t route, const Flow& flow) const {
   const ClientPolicy& driver = parameters_.routes[route].driver;
-  const Duration usual = driver.pool_size > 0 ? driver.pool_timeout : std::chrono::seconds(30);
-  const Duration timeout =
-      usual > Duration::zero() ? parameters_.pool_timeout.value_or(usual) : usual;
+  const Duration timeout = driver.pool_size > 0
+                               ? driver.pool_wait(parameters_.pool_timeout)
+                               : parameters_.pool_timeout.value_or(std::chrono::seconds(30));
   if (!parameters_.call.deadlines) return timeout;
   return std::min(timeout, flow.request.deadline - context_.elapsed());
 }

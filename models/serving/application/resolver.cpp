@@ -91,7 +91,7 @@ void check_modifiers(const Step& step, bool sends, bool read_well) {
   const bool is_block = action == Action::transaction_block;
   need(step.timeout.has_value(), "timeout", !is_block, "on a transaction with steps");
   need(step.attempts.has_value(), "attempts", !step.is_conditional(),
-       "on a conditional write, which is never repeated if it may have happened");
+       "on a conditional write, which only a driver repeats if it may have happened");
   if (step.decrement && !step.stock && read_well) {
     throw StepProblem{"decrement", R"(needs the stock of a row (add "stock": 500))"};
   }

@@ -48,6 +48,7 @@ class UpstreamClient {
 
   /// For an RpcCall in place of call(). Null if requests need the shard map or the ring.
   Caller* unsharded_caller() { return shard_map_ || ring_ != nullptr ? nullptr : &*caller_; }
+  bool withdraw_retry() { return caller_->withdraw_retry(); }
   /// Null if there is none.
   ConnectionPool* pool() { return pool_ ? &*pool_ : nullptr; }
   /// The store whose data it sees, if that is checked.

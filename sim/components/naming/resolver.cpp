@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "sim/components/rpc/peers.hpp"
 #include "sim/core/period.hpp"
 #include "sim/core/random.hpp"
 #include "sim/model/node.hpp"

@@ -42,21 +42,14 @@ struct ResolverSettings {
 };
 const ParameterTable<ResolverSettings>& resolver_parameters();
 
-/// Which nodes a client has found down. Resolvers that share one need not each wait for a name
-/// server that is.
-class Reachability {
- public:
-  virtual ~Reachability() = default;
-  virtual bool is_down(EndpointId node) const = 0;
-  virtual void mark_down(EndpointId node) = 0;
-};
+class Peers;
 
 class Resolver {
  public:
   /// Precondition: name.resolver, by which it goes; that and `endpoint` must outlive the resolver.
-  /// `turn`: where it begins among name servers that are equally near. `known`: may be null.
-  Resolver(Endpoint& endpoint, const Upstream& name, std::uint64_t turn = 0,
-           Reachability* known = nullptr)
+  /// `turn`: where it begins among name servers that are equally near. `known`: may be null;
+  /// resolvers that share it need not each wait for a name server that is down.
+  Resolver(Endpoint& endpoint, const Upstream& name, std::uint64_t turn = 0, Peers* known = nullptr)
       : endpoint_(endpoint),
         settings_(*name.resolver),
         servers_(in_order(name.contact, name.nodes)),
@@ -91,7 +84,7 @@ class Resolver {
   const ResolverSettings& settings_;
   const NodeOrder servers_;  ///< the name's own
   std::uint64_t turn_;
-  Reachability* known_;
+  Peers* known_;
   /// The answers of the name's own servers, of those whom they have named, and so on.
   std::vector<Record> way_;
   bool asking_ = false;

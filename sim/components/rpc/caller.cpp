@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "sim/components/rpc/connection_pool.hpp"
 #include "sim/components/rpc/library/client_library.hpp"
 #include "sim/components/rpc/rpc_call.hpp"
 #include "sim/model/key_map.hpp"
@@ -54,7 +53,7 @@ Caller::Caller(Endpoint& client, RandomStream& backoff, const Upstream& upstream
       peer_(upstream.nodes.empty() ? no_endpoint : upstream.nodes.front()),
       alone_(upstream.nodes.size() < 2 && upstream.resolver == nullptr),
       replicas_(!upstream.keeper.empty() && upstream.keeper == upstream.name),
-      windows_(upstream.window, &client),
+      windows_(client, {upstream.window.value_or(0), &resources::window}),
       budget_(budget_of(settings)),
       breaker_(breaker_of(settings)),
       hedging_(hedging_of(settings)),
@@ -73,10 +72,8 @@ Caller::Caller(Endpoint& client, RandomStream& backoff, const Upstream& upstream
   if (breaker_) breaker_meter_ = std::make_unique<Resource>(client, resources::breaker, 0, peer_);
   if (upstream.model != nullptr) driver_ = upstream.model->make_driver(client, upstream);
   const ClientPolicy policy = policy_for(settings, upstream);
-  if (policy.pool_size > 0 && !settings.pool_size) {
-    windows_ = Windows(policy.pool_size, &client, store_pool);
-    has_driver_pool_ = true;
-  }
+  if (policy.pool_size > 0 && !settings.pool_size)
+    windows_ = Windows(client, {policy.pool_size}, policy.pool_per_node ? no_endpoint : peer_);
   if (policy.discovery != ClientPolicy::Discovery::none) {
     peers_ = ClientLibrary::make(policy, client, upstream);
     library_ = static_cast<ClientLibrary*>(peers_.get());

@@ -36,11 +36,9 @@
 // twice, the second time over a newer one. A transaction never is.
 #pragma once
 
-#include <array>
 #include <cstdint>
 #include <memory>
 #include <optional>
-#include <utility>
 
 #include "sim/components/naming/resolver.hpp"
 #include "sim/components/overload/circuit_breaker.hpp"
@@ -129,7 +127,6 @@ class Caller {
   std::uint64_t turn_ = 0;            ///< each node begins with another one of those behind
   std::int64_t under_way_ = 0;        ///< calls
   Windows windows_;  ///< They are those of the upstream, or else the pools of a named driver.
-  bool has_driver_pool_ = false;
   std::unique_ptr<Resource> bulkhead_;       ///< null if there is none
   std::unique_ptr<Resource> breaker_meter_;  ///< likewise
   std::optional<Resolver> resolver_;         ///< of an upstream that is a name

@@ -26,6 +26,7 @@ std::optional<ClientPolicy> driver_for(const ClientChoice& client, bool is_appli
   if (library == nullptr) return std::nullopt;
   ClientPolicy usual = *library;
   usual.pool_size = 0;
+  usual.client.clear();
   return usual;
 }
 

@@ -71,19 +71,25 @@ struct ClientPolicy {
   bool keeps_open = false;          ///< The pool opens all its connections before they are needed.
   /// A connection that has been idle for this long is tested before its next use.
   std::optional<Duration> test_after{};
-  Duration test_timeout{};
+  Duration test_timeout = no_timeout;
 
   /// Whether all requests to a node share one connection. Otherwise each takes one from a pool.
   bool multiplexes() const {
     return ordered || discovery == Discovery::round_robin || is_token_aware();
   }
   bool is_token_aware() const { return discovery == Discovery::token_aware; }
+  /// How long a request waits for a connection, if its caller has set `own`. A pool that never
+  /// waits has no such setting.
+  Duration pool_wait(std::optional<Duration> own) const {
+    return pool_timeout > Duration::zero() ? own.value_or(pool_timeout) : pool_timeout;
+  }
   /// Null if it does not retry after `error`.
   const Retries* retries_after(Error error) const;
 };
 
 /// The driver with which `client` calls a service, if it has one. `drivers` and `library` are
-/// those of the service, and may be null. Only a driver that `client` names keeps its pool.
+/// those of the service, and may be null. Only a driver that `client` names keeps its pool and its
+/// `client`.
 std::optional<ClientPolicy> driver_for(const ClientChoice& client, bool is_application,
                                        const std::vector<ClientPolicy>* drivers,
                                        const ClientPolicy* library);

@@ -33,16 +33,21 @@ class ConnectionPool {
         size_(settings.size),
         resource_(owner, *settings.kind, static_cast<double>(settings.size), peer) {}
 
+  bool try_acquire() {
+    if (in_use_ >= size_) return false;
+    ++in_use_;
+    report_use();
+    return true;
+  }
+
   /// False if no connection became free within `timeout`.
   Task<bool> acquire(Duration timeout) {
-    bool acquired = in_use_ < size_;
-    if (acquired) ++in_use_;
+    bool acquired = try_acquire();
     if (!acquired && timeout > Duration::zero()) {
       const ResourceWait waiting = resource_.wait();
       acquired = co_await waiters_.until(owner_, 0, timeout);
     }
     if (!acquired) resource_.refuse();
-    report_use();
     co_return acquired;
   }
 

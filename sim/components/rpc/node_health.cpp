@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <chrono>
-#include <tuple>
 #include <utility>
 
 #include "sim/components/rpc/library/hello.hpp"
@@ -80,8 +79,8 @@ void NodeHealth::sending(EndpointId node, bool reads) {
 }
 
 void NodeHealth::ended(const PeerRequest& request, const Response* response) {
-  if (request.overtaken) return;
-  const auto [node, sent, reads] = std::tuple(request.node, request.at, request.reads);
+  const EndpointId node = request.node;
+  const bool reads = request.reads;
   Record* const known = find(node);
   Record& record = known != nullptr ? *known : records_[node];
   Errors& errors = record.errors[slot(reads)];
@@ -89,7 +88,7 @@ void NodeHealth::ended(const PeerRequest& request, const Response* response) {
   if (is_connection_error(error)) return mark_down(node);
   if (response != nullptr) {
     record.last_heard = now();
-  } else if (record.last_heard < sent) {
+  } else if (record.last_heard < request.at) {
     mark_down(node);
   }
   if (response != nullptr && response->accepted()) {
@@ -99,7 +98,8 @@ void NodeHealth::ended(const PeerRequest& request, const Response* response) {
     if (redirects_to_leader(*response) || std::exchange(record.last_resort, true)) return;
     ++last_resorts_;
     spawn_apart(watch_role(weak_from_this(), client_, node));
-  } else if (replicas_ && errors.last_success < sent && !(response != nullptr && response->news)) {
+  } else if (replicas_ && errors.last_success < request.at &&
+             !(response != nullptr && response->news)) {
     count_error(node, reads, errors, weight_of(error));
   }
 }

@@ -70,7 +70,7 @@ bool Peers::take_from_pool(EndpointId node) {
 
 Task<bool> Peers::connect(EndpointId node, Duration limit) {
   const bool tests = policy_->test_after.has_value();
-  const Duration own = tests ? policy_->test_timeout : policy_->connect_timeout.value_or(limit);
+  const Duration own = std::min(policy_->test_timeout, policy_->connect_timeout.value_or(limit));
   const Time deadline = now() + std::min(own, limit);
   opening(node);
   TcpLayer* const tcp = tests ? nullptr : TcpLayer::of(client_.world());
@@ -102,18 +102,23 @@ Transport* Peers::shared_connection(EndpointId node) const {
   return tcp != nullptr && policy_->multiplexes() ? tcp->connect(client_.id(), node) : nullptr;
 }
 
+/// A node that is only slow is waited for, even if another request has had it marked down.
 bool Peers::is_broken(const PeerRequest& request) {
-  const Endpoint& server = client_.world().endpoint(request.node);
   const Duration waited = now() - request.at;
-  const bool is_silent = is_unreachable(request.node);
+  const auto is_silent = [this](EndpointId node) {
+    return is_unreachable(node) || is_paused(node);
+  };
   if (policy_->interrupts) {
-    const bool gives_up =
-        (is_silent || server.paused()) && waited >= policy_->silence_timeout.value_or(no_timeout);
-    if (gives_up) mark_down(request.node);
-    if (gives_up || is_down(request.node)) return true;
+    if (is_down(request.leader) && is_silent(request.leader)) return true;
+    if (is_silent(request.node) &&
+        (is_down(request.node) || waited >= policy_->silence_timeout.value_or(no_timeout))) {
+      mark_down(request.node);
+      return true;
+    }
   }
-  if (is_silent) return waited >= TcpSettings().timeout;
-  return server.since() > request.at && now() >= retransmission(request.at, server.since());
+  if (is_unreachable(request.node)) return waited >= TcpSettings().timeout;
+  const Time restarted = client_.world().endpoint(request.node).since();
+  return restarted > request.at && now() >= retransmission(request.at, restarted);
 }
 
 bool Peers::suspends_timeout(EndpointId node) const {
@@ -122,7 +127,7 @@ bool Peers::suspends_timeout(EndpointId node) const {
 
 /// A real replica that forwards to a dead leader reports it, whereas ours only times out.
 EndpointId Peers::leader_behind(EndpointId node) const {
-  if (down_.empty() || !policy_->interrupts) return no_endpoint;
+  if (!policy_->interrupts) return no_endpoint;
   auto* const server = dynamic_cast<Discoverable*>(client_.world().endpoint(node).node());
   return server != nullptr ? server->on(client_.id(), Hello{}).leader : no_endpoint;
 }

@@ -9,8 +9,8 @@
 #include <memory>
 #include <vector>
 
-#include "sim/components/naming/resolver.hpp"
 #include "sim/core/flat_map.hpp"
+#include "sim/core/task.hpp"
 #include "sim/model/endpoint.hpp"
 #include "sim/model/request.hpp"
 
@@ -23,24 +23,24 @@ struct PeerRequest {
   EndpointId node;
   Time at;
   bool reads = false;
-  bool chosen = false;     ///< The candidates chose this node.
-  bool overtaken = false;  ///< Another node has answered first.
+  EndpointId leader = no_endpoint;  ///< The node would forward it there.
+  bool chosen = false;              ///< The candidates chose this node.
 };
 
 inline bool is_connection_error(Error error) {
   return error == Error::connection_refused || error == Error::connection_reset;
 }
 
-class Peers : public Reachability, public std::enable_shared_from_this<Peers> {
+class Peers : public std::enable_shared_from_this<Peers> {
  public:
   Peers(Endpoint& client, const ClientPolicy& policy);
-  ~Peers() override;
+  virtual ~Peers();
 
   const ClientPolicy& policy() const { return *policy_; }
   const std::vector<EndpointId>& down() const { return down_; }
-  bool is_down(EndpointId node) const final { return std::ranges::contains(down_, node); }
+  bool is_down(EndpointId node) const { return std::ranges::contains(down_, node); }
   /// A client that avoids no node keeps no such mark.
-  void mark_down(EndpointId /*node*/) override {}
+  virtual void mark_down(EndpointId /*node*/) {}
   /// Whether `node` has said that it takes reads only if no other node does.
   virtual bool is_last_resort(EndpointId /*node*/) const { return false; }
 

@@ -62,8 +62,7 @@ struct RpcCall::Tries {
   if (candidates_ == nullptr && caller_.resolver_) {
     return delegate_to(caller_.call_by_name(request_, options_));
   }
-  if (!admit()) return delegate_to(reject());
-  const bool goes_on = begin_attempt();
+  const bool goes_on = admit() && begin_attempt();
   if (!goes_on || caller_.windows_.limited() || caller_.front_door_ != nullptr ||
       caller_.may_hedge(request_)) {
     return delegate_to(run(goes_on));
@@ -100,10 +99,12 @@ void RpcCall::on_first_try(Waiter& call) {
     if (may_send && caller_.front_door_ != nullptr && tries.hops == 0)
       may_send = co_await pass_front_door();
     if (may_send && caller_.driver_) {
-      if (permit_) caller_.report(*permit_, true);
-      caller_.count_in_flight(-1);
       inquire_if_traced(no_endpoint);
-      co_return co_await caller_.driver_->call(request_, time_left());
+      const Response response = co_await caller_.driver_->call(request_, time_left());
+      not_sent(Ending::not_asked, Error::none);
+      if (permit_) caller_.report(*permit_, response.accepted());
+      caller_.count_in_flight(-1);
+      co_return response;
     }
     if (may_send && must_pick_) may_send = co_await pick();
     if (may_send) may_send = co_await connect();
@@ -127,7 +128,7 @@ void RpcCall::on_first_try(Waiter& call) {
     }
     if (is_new_attempt) goes_on = begin_attempt();
   }
-  caller_.count_in_flight(-1);
+  if (peers_ != nullptr) caller_.count_in_flight(-1);  // The bulkhead has admitted it.
   co_return failure();
 }
 
@@ -149,7 +150,12 @@ void RpcCall::on_first_try(Waiter& call) {
   }
   if (caller_.bulkhead_ && settings.bulkhead) {
     caller_.bulkhead_->set_capacity(static_cast<double>(*settings.bulkhead));
-    if (caller_.under_way_ >= *settings.bulkhead) return false;
+    if (caller_.under_way_ >= *settings.bulkhead) {
+      emit(EventKind::call_withheld);
+      caller_.bulkhead_->refuse();
+      definite_ = Error::overloaded;
+      return false;
+    }
   }
   // A node of a service is a single process.
   library_ = caller_.library_;
@@ -163,12 +169,6 @@ void RpcCall::on_first_try(Waiter& call) {
   if (settings.deadlines) deadline_ = request_.deadline;
   if (caller_.budget_) caller_.budget_->deposit(now());
   return true;
-}
-
-[[gnu::noinline]] Task<Response> RpcCall::reject() {
-  emit(EventKind::call_withheld);
-  caller_.bulkhead_->refuse();
-  co_return refused(Error::overloaded);
 }
 
 // ---- pick and connect ---------------------------------------------------------------------------
@@ -230,7 +230,7 @@ Task<bool> RpcCall::pass_front_door() {
 Task<bool> RpcCall::pick() {
   const ClientPolicy& policy = peers_->policy();
   Duration wait = policy.selection_timeout.value_or(no_timeout);
-  if (policy.keeps_open) wait = caller_.settings_.pool_timeout.value_or(policy.pool_timeout);
+  if (policy.keeps_open) wait = policy.pool_wait(caller_.settings_.pool_timeout);
   inquire_if_traced(library_->stalled_node(), true);
   const std::optional<EndpointId> node = co_await library_->wait_for_node(
       request_, sent_[0].node, try_timeout(), std::min(wait, try_timeout()));
@@ -243,24 +243,27 @@ Task<bool> RpcCall::pick() {
 
 /// Whether the request gets a place in the node's window or the driver's pool, and a connection.
 Task<bool> RpcCall::connect() {
-  const EndpointId node = sent_[0].node;
   Windows& windows = caller_.windows_;
-  if (!windows.enter(window_of(node))) {
+  if (!windows.enter(sent_[0].node)) {
     emit(EventKind::call_held_back);
-    Duration limit = time_left();
-    if (const Duration usual = peers_->policy().pool_timeout; caller_.has_driver_pool_)
-      limit = std::min(
-          limit, usual > Duration::zero() ? caller_.settings_.pool_timeout.value_or(usual) : usual);
+    const ClientPolicy& policy = peers_->policy();
+    const bool is_pool = policy.pool_size > 0;
+    const Duration limit = is_pool ? policy.pool_wait(caller_.settings_.pool_timeout) : no_timeout;
     const Time began = now();
-    const ResourceWait wait = windows.resource(window_of(node)).wait();
-    const bool has_room = co_await windows.wait(window_of(node), caller_.endpoint_, limit);
-    if (!has_room) {
-      windows.resource(window_of(node)).refuse();
+    bool may_send = co_await windows.of(sent_[0].node).acquire(std::min(limit, time_left()));
+    if (!may_send) {
       not_sent(Ending::not_asked, Error::overloaded);
       co_return false;
     }
     attempt_ends_ = std::min(attempt_ends_ + (now() - began), deadline_);
+    // A pool for all nodes hands out a connection to the node that is right by now.
+    if (library_ != nullptr && is_pool && !policy.pool_per_node) may_send = co_await pick();
+    if (!may_send) {
+      windows.leave(sent_[0].node);
+      co_return false;
+    }
   }
+  const EndpointId node = sent_[0].node;
   peers_->sending(node, request_.reads());
   if (peers_->take_connection(node)) co_return true;
   inquire_if_traced(node);
@@ -270,14 +273,9 @@ Task<bool> RpcCall::connect() {
   if (blocked_ == 0) inquire(node, false);
   peers_->ended(handshake, nullptr);
   request_.deadline = now();  // A balancer sees by this that the try has timed out.
-  windows.leave(window_of(node));
+  windows.leave(node);
   not_sent(Ending::silent, now() < attempt_ends_ ? Error::connection_refused : Error::timeout);
   co_return false;
-}
-
-/// A driver with one pool for all nodes has one window.
-EndpointId RpcCall::window_of(EndpointId node) const {
-  return caller_.has_driver_pool_ && !peers_->policy().pool_per_node ? caller_.peer_ : node;
 }
 
 void RpcCall::not_sent(Ending ending, Error error) {
@@ -294,7 +292,7 @@ void RpcCall::send(EndpointId twin, bool cancellable) {
   sent_[0].reads = request_.reads();
   sent_count_ = 1;
   is_broken_ = false;
-  leader_ = peers_->down().empty() ? no_endpoint : peers_->leader_behind(node);
+  sent_[0].leader = peers_->down().empty() ? no_endpoint : peers_->leader_behind(node);
   wait_left_ = try_timeout();
   inquire_if_traced(node);
   request_.deadline = now() + wait_left_;
@@ -317,14 +315,14 @@ Task<> RpcCall::send_hedged() {
   wait_left_ -= *delay;
   if (answered && twin) {
     if (library_ == nullptr) candidates_->ended(*twin, Ending::not_asked, Duration::zero());
-    caller_.windows_.leave(window_of(*twin));
+    caller_.windows_.leave(*twin);
   }
   if (answered) co_return;
   // Tied requests stand in two queues: that one is full says nothing of the other.
   const std::optional<EndpointId> second = twin || replies_->size() > 0 ? twin : choose_rival();
   if (!second) co_return;
   emit(EventKind::call_hedged);
-  sent_[sent_count_++] = {*second, now(), true, library_ == nullptr};
+  sent_[sent_count_++] = {*second, now(), true, no_endpoint, library_ == nullptr};
   if (twin) request_.set(&Particulars::twin, sent_[0].node);
   peers_->sending(*second, true);
   peers_->take_connection(*second);
@@ -342,7 +340,7 @@ std::optional<EndpointId> RpcCall::choose_rival() {
     if (library_ == nullptr) break;
     if (node) candidates_->ended(*node, Ending::not_asked, Duration::zero());
   }
-  if (!node || caller_.windows_.enter(window_of(*node))) return node;
+  if (!node || caller_.windows_.enter(*node)) return node;
   if (library_ == nullptr) candidates_->ended(*node, Ending::not_asked, Duration::zero());
   return std::nullopt;
 }
@@ -369,32 +367,41 @@ bool RpcCall::keeps_waiting() {
   if (caller_.context_ != nullptr && peers_->suspends_timeout(sent.node))
     wait_left_ = std::max<Duration>(wait_left_, std::chrono::seconds(2));
   if (wait_left_ == Duration::zero()) return false;
-  is_broken_ = request_.sees_resets && (peers_->is_down(leader_) || peers_->is_broken(sent));
+  if (!request_.sees_resets && !peers_->policy().interrupts) return true;
+  std::size_t ended = replies_->size();
+  for (const PeerRequest& each : std::span(sent_.data(), sent_count_))
+    ended += peers_->is_broken(each) ? 1 : 0;
+  is_broken_ = ended >= sent_count_;
   return !is_broken_;
 }
 
 /// Tells node selection how the try ended. A successful response ends the call; null if there is
 /// none.
 [[gnu::always_inline]] inline const Response* RpcCall::end_try() {
-  replies_->close();
   if (caller_.hedging_ && request_.reads()) caller_.hedging_->observe(now() - sent_[0].at);
   const Response* success = nullptr;
-  for (PeerRequest& sent : std::span(sent_.data(), sent_count_)) {
+  const PeerRequest* straggler = nullptr;
+  for (const PeerRequest& sent : std::span(sent_.data(), sent_count_)) {
     const Response* response = nullptr;
     for (const auto& answer : *replies_) {
       if (answer.from == sent.node) response = &answer.reply;
     }
-    sent.overtaken = response == nullptr && replies_->accepted() > 0;
     if (response != nullptr && !is_connection_error(response->error))
       peers_->release_connection(sent.node);
-    peers_->ended(sent, response);
+    if (response == nullptr && replies_->accepted() > 0) straggler = &sent;
+    if (straggler != &sent) peers_->ended(sent, response);
     if (response != nullptr && response->accepted()) {
       if (sent.chosen) candidates_->ended(sent.node, Ending::well, now() - sent.at);
       success = response;
     } else {
       record_failure(sent, response);
     }
-    if (caller_.windows_.limited()) caller_.windows_.leave(window_of(sent.node));
+    if (caller_.windows_.limited()) caller_.windows_.leave(sent.node);
+  }
+  if (straggler != nullptr && library_ != nullptr) {
+    library_->await_straggler(*straggler, std::move(*replies_), try_timeout());
+  } else {
+    replies_->close();
   }
   if (success == nullptr) return nullptr;
   if (permit_) caller_.report(*permit_, true);
@@ -409,11 +416,11 @@ void RpcCall::record_failure(const PeerRequest& sent, const Response* response) 
   Instrumentation* const trace = Instrumentation::of(caller_.endpoint_.world());
   if (trace != nullptr && response == nullptr) {
     trace->abandoned(caller_.endpoint_, sent.node, sent.at, request_.key,
-                     sent.overtaken ? Error::cancelled : silence);
+                     replies_->accepted() > 0 ? Error::cancelled : silence);
   }
   if (blocked_ == 0 && replies_->accepted() == 0) inquire(sent.node, false);
   Ending ending = Ending::silent;
-  if (response == nullptr && !sent.overtaken) {
+  if (response == nullptr && replies_->accepted() == 0) {
     record_error(silence, false);
     peers_->close_connection(sent.node);
   } else if (response == nullptr || response->error == Error::cancelled) {

@@ -55,7 +55,6 @@ class RpcCall : private Waiter {
   std::coroutine_handle<> delegate_to(Task<Response> task);
   static void on_first_try(Waiter& call);
   bool admit();
-  Task<Response> reject();
   Task<Response> run(bool goes_on);
 
   bool begin_attempt();
@@ -63,7 +62,6 @@ class RpcCall : private Waiter {
   Task<bool> pass_front_door();
   Task<bool> pick();
   Task<bool> connect();
-  EndpointId window_of(EndpointId node) const;
   void not_sent(Ending ending, Error error);
 
   void send(EndpointId twin = no_endpoint, bool cancellable = false);
@@ -114,7 +112,6 @@ class RpcCall : private Waiter {
   bool is_broken_ = false;  ///< It has lost its connection.
   Error error_ = Error::none;
   std::uint8_t sent_count_ = 0;
-  EndpointId leader_ = no_endpoint;  ///< The node would forward the request there.
   Duration wait_left_{};
   std::array<PeerRequest, 2> sent_;
   std::optional<Replies<Response>> replies_;

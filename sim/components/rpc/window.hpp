@@ -16,91 +16,34 @@
 // Whoever stops waiting for an answer has the place back, though the node may still be at work.
 #pragma once
 
-#include <cstdint>
 #include <map>
-#include <optional>
 
-#include "sim/components/replication/waiting.hpp"
-#include "sim/model/resource.hpp"
+#include "sim/components/rpc/connection_pool.hpp"
 
 namespace faultline {
 
-class Window {
- public:
-  explicit Window(std::int64_t size) : free_(size) {}
-
-  /// Takes a place, if there is one.
-  bool enter() {
-    if (free_ == 0) return false;
-    --free_;
-    return true;
-  }
-  /// To be awaited where there was none: whether one came within `patience`.
-  auto wait(Endpoint& endpoint, Duration patience) { return line_.until(endpoint, 0, patience); }
-  /// Gives a place back: to whoever has waited longest.
-  void leave() {
-    if (!line_.wake_first()) ++free_;
-  }
-
-  std::int64_t free() const { return free_; }
-
- private:
-  std::int64_t free_;
-  WaitingLine<int> line_;
-};
-
-/// Those of all nodes of a service behind.
+/// Those of all nodes of a service behind. The pools of a driver work in the same way.
 class Windows {
  public:
-  /// No `size`: everybody takes any number. With an `owner`, each is one of its resources.
-  explicit Windows(std::optional<std::int64_t> size, Endpoint* owner = nullptr,
-                   const ResourceKind& kind = resources::window)
-      : size_(size), owner_(owner), kind_(&kind) {}
+  /// With a size of 0, everybody takes any number. With `shared`, all have the window of that node.
+  Windows(Endpoint& owner, const PoolSettings& each, EndpointId shared = no_endpoint)
+      : owner_(&owner), each_(each), shared_(shared) {}
 
-  bool limited() const { return size_.has_value(); }
-  bool enter(EndpointId node) {
-    if (!size_) return true;
-    Metered& metered = of(node);
-    const bool entered = metered.window.enter();
-    report(metered);
-    return entered;
-  }
-  auto wait(EndpointId node, Endpoint& endpoint, Duration patience) {
-    return of(node).window.wait(endpoint, patience);
-  }
+  bool limited() const { return each_.size > 0; }
+  bool enter(EndpointId node) { return !limited() || of(node).try_acquire(); }
   void leave(EndpointId node) {
-    if (!size_) return;
-    Metered& metered = of(node);
-    metered.window.leave();
-    report(metered);
+    if (limited()) of(node).release(0);
   }
-  /// Precondition: there is an owner.
-  Resource& resource(EndpointId node) { return *of(node).resource; }
+  ConnectionPool& of(EndpointId node) {
+    if (shared_ != no_endpoint) node = shared_;
+    return windows_.try_emplace(node, *owner_, each_, node).first->second;
+  }
 
  private:
-  struct Metered {
-    explicit Metered(std::int64_t size) : window(size) {}
-    Window window;
-    std::optional<Resource> resource;
-  };
-
-  Metered& of(EndpointId node) {
-    const auto [place, added] = windows_.try_emplace(node, *size_);
-    if (added && owner_ != nullptr) {
-      place->second.resource.emplace(*owner_, *kind_, *size_, node);
-    }
-    return place->second;
-  }
-  void report(Metered& metered) const {
-    if (metered.resource) {
-      metered.resource->set_in_use(static_cast<double>(*size_ - metered.window.free()));
-    }
-  }
-
-  std::optional<std::int64_t> size_;
   Endpoint* owner_;
-  const ResourceKind* kind_;
-  std::map<EndpointId, Metered> windows_;  ///< of those asked so far
+  PoolSettings each_;
+  EndpointId shared_;
+  std::map<EndpointId, ConnectionPool> windows_;  ///< of those asked so far
 };
 
 }  // namespace faultline

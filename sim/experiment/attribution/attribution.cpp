@@ -4,7 +4,6 @@
 #include <map>
 #include <set>
 #include <stdexcept>
-#include <utility>
 
 #include "sim/experiment/attribution/probe.hpp"
 #include "sim/experiment/jobs/interrupt.hpp"
@@ -12,7 +11,6 @@
 #include "sim/experiment/jobs/watchdog.hpp"
 #include "sim/os/fork_server.hpp"
 #include "sim/run/diagnosis/triggers.hpp"
-#include "sim/run/metrics/tally.hpp"
 #include "sim/scenario/json/strict.hpp"
 #include "sim/scenario/workload/load_curve.hpp"
 
@@ -74,18 +72,6 @@ Scenario without(Scenario scenario, const Omission& omission) {
   return scenario;
 }
 
-/// The longest time in which no request that the workload sent was served.
-double longest_outage(const Run& run, std::size_t workload, Time until) {
-  Time last{};
-  Duration longest{0};
-  for (const Operation& each : run.history().operations) {
-    if (each.workload != workload || each.part || !was_served(each) || each.intended < last)
-      continue;
-    longest = std::max(longest, each.intended - std::exchange(last, each.intended));
-  }
-  return seconds(std::max(longest, until - last));
-}
-
 /// It runs in a process of its own, and so may change the parameters that `whole` shares.
 Json rerun(const Scenario& whole, const nlohmann::json& request) {
   static RunStatus unseen;
@@ -102,8 +88,7 @@ Json rerun(const Scenario& whole, const nlohmann::json& request) {
     if (events() > request["budget"]) throw std::length_error("beyond the budget");
   });
   const Run& run = watched.simulate(Time{from_seconds(until)});
-  if (request.contains("set"))
-    return longest_outage(run, request["workload"], Time{from_seconds(until)});
+  if (request.contains("set")) return request["probe"].get<HarmProbe>().last_bad_second(run, until);
   nlohmann::json readings;
   for (const auto& probe : request["probes"])
     readings.push_back(probe.get<HarmProbe>().read(run, until));
@@ -248,12 +233,13 @@ class RerunAttributor final : public Attributor {
     const std::string answer = server_.call(nlohmann::json{
         {"service", found.service},
         {"set", {{"timeout", found.timeout}, {"connect_timeout", found.connect_timeout}}},
-        {"workload", episode.of - run.services().size()},
+        {"probe", HarmProbe::of_episode(run, episode)},
         {"until", seconds(found.until)},
         {"budget", std::max(max_reruns * events,
                             min_budget)}}.dump());
     if (answer.empty()) return std::nullopt;
-    return from_seconds(parse_strict(answer).get<double>());
+    const Time back{from_seconds(parse_strict(answer).get<double>())};
+    return std::max(back - episode.trigger.fault->from, Duration::zero());
   }
 
  private:

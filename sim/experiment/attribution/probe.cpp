@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <map>
 
 #include "sim/check/consistency/staleness.hpp"
 #include "sim/run/metrics/tally.hpp"
@@ -64,6 +65,17 @@ HarmReading HarmProbe::read(const Run& run, double until) const {
     }
   }
   return reading;
+}
+
+double HarmProbe::last_bad_second(const Run& run, double until) const {
+  std::map<double, int> balance;  // by the end of each second
+  for (const Operation& each : run.history().operations) {
+    if (each.workload == of - run.services().size() && !each.part &&
+        seconds(each.intended) < until - wait)
+      balance[std::floor(seconds(each.intended)) + 1] += was_served(each) ? 1 : -9;
+  }
+  std::erase_if(balance, [](const auto& second) { return second.second >= 0; });
+  return balance.empty() ? 0 : balance.rbegin()->first;
 }
 
 }  // namespace faultline::attribution

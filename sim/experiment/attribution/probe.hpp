@@ -22,6 +22,8 @@ struct HarmProbe {
   static HarmProbe of_episode(const Run& run, const Episode& episode);
   /// Measures the harm up to `until`, or all of it if `until` reaches the end of the workloads.
   HarmReading read(const Run& run, double until) const;
+  /// The end of the last second before `until` in which a tenth of the requests failed, or else 0.
+  double last_bad_second(const Run& run, double until) const;
 
   SymptomKind kind{};
   OwnerId of = no_owner;

@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <tuple>
 
-#include "sim/components/rpc/client_policy.hpp"
 #include "sim/experiment/cap/observation.hpp"
 #include "sim/experiment/jobs/batch.hpp"
 #include "sim/record/record_json.hpp"
+#include "sim/scenario/presets/drivers.hpp"
 
 namespace faultline::cap {
 namespace {
@@ -26,6 +26,11 @@ Setup setup_of(const TestedStore& store, const PartitionTiming& timing) {
   }
   if (service.library != nullptr && service.client_assumption.empty()) {
     setup.library = service.library->name;
+    for (const ServiceSettings& caller : store.scenario.services) {
+      const auto driver = driver_of(caller, service);
+      if (driver && std::ranges::contains(caller.upstreams, store.position()))
+        setup.library = driver->name;
+    }
     setup.ordered = service.library->ordered;
     setup.round_robin = service.library->discovery == ClientPolicy::Discovery::round_robin;
   }

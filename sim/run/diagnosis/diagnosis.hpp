@@ -132,7 +132,7 @@ struct StaleSource {
   bool blames_replicas() const { return kind == StaleKind::replica || filled_stale; }
 };
 
-/// A service was down until the end of a fault, although its store was back.
+/// A service stayed down long after its store was back.
 struct StayedDown {
   static constexpr const char* timeout = "5s";  ///< A rerun tries this and `connect_timeout`.
 
@@ -141,9 +141,10 @@ struct StayedDown {
   Blockage cause;
   std::string driver;
   Duration store_outage{};
-  Time until{};
+  Time until{};  ///< The fault or the episode ended then.
   std::string connect_timeout;
-  std::optional<Duration> cured_outage{};  ///< It is set if there was such a rerun.
+  /// Requests were served again so long after the fault began, if there was such a rerun.
+  std::optional<Duration> cured_outage{};
 };
 
 /// A time in which a workload was worse off than usual, or a service was behind.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <ranges>
 
 #include "sim/core/plain_text.hpp"
 #include "sim/run/diagnosis/blockages.hpp"
@@ -13,6 +14,8 @@ namespace {
 
 /// A driver that does recover can need this long to follow a failover.
 constexpr Duration usual_lag = std::chrono::seconds(15);
+/// The driver has to explain this share of the affected requests.
+constexpr double min_share = 1.0 / 3;
 
 bool is_drivers_fault(const Blockage& blockage) {
   return blockage.example.parent != RequestSpan::root &&
@@ -26,12 +29,14 @@ bool is_drivers_fault(const Blockage& blockage) {
 std::optional<StayedDown> find_stayed_down(const Run& run, const Episode& episode) {
   const std::optional<FaultSpan>& fault = episode.trigger.fault;
   const Blockage* cause = nullptr;
-  for (const Blockage& each : episode.blockages) {
-    if (is_drivers_fault(each) && (cause == nullptr || each.share > cause->share)) cause = &each;
+  double share = 0;
+  for (const Blockage& each : episode.blockages | std::views::filter(is_drivers_fault)) {
+    share += each.share;
+    if (cause == nullptr || each.share > cause->share) cause = &each;
   }
-  if (!fault || cause == nullptr) return std::nullopt;
+  if (!fault || share < min_share) return std::nullopt;
   const Scenario& scenario = run.scenario();
-  const Time end = std::min(fault->to, Time{scenario.duration});
+  const Time end = std::min(fault->to, episode.to());
   const OwnerId service = client_span(run, cause->example).service;
   auto store = static_cast<OwnerId>(run.recorder().service_of(cause->example.obstacle.node));
   const auto driver = driver_of(scenario.services[service], scenario.services[store]);
@@ -40,10 +45,10 @@ std::optional<StayedDown> find_stayed_down(const Run& run, const Episode& episod
   for (const Reigns::Reign& reign : Reigns(run, store).all()) {
     if (reign.from < end) back = std::max(back, reign.from);
   }
-  // The outage has to cover the time from then until about the end of the fault.
-  const Symptom& symptom = episode.symptom;
-  if (!driver || back + usual_lag > end || symptom.outage + usual_lag / 3 < end - back ||
-      episode.to() + run.interval() < end)
+  const Duration length =
+      episode.symptom.outage > Duration::zero() ? episode.symptom.outage : episode.length();
+  if (!driver || episode.symptom.kind != SymptomKind::errors || back + usual_lag > end ||
+      length < usual_lag)
     return std::nullopt;
   // A connect has to end well before the request does, or no second host is tried.
   const bool has_deadlines =

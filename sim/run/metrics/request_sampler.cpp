@@ -199,21 +199,27 @@ std::uint64_t RequestSampler::follow(const Departure& message) {
                                                            std::uint32_t parent,
                                                            OperationId operation,
                                                            std::uint32_t weight) {
-  if (!is_call_name(message.what)) return 0;
+  const bool is_call = is_call_name(message.what);
+  BlockedAttempt* const attempt = !blocked_.empty() && blocked_.back().operation == operation &&
+                                          blocked_.back().from == message.at
+                                      ? &blocked_.back()
+                                      : nullptr;
+  // A client's handshake is a health check.
+  if (attempt != nullptr && (is_call || message.what == HealthCheck::name)) {
+    const Endpoint& to = world_.endpoint(message.to);
+    if (!to.up() || to.paused() || !world_.connected(message.from, message.to)) {
+      attempt->silent = message.to;
+      attempt->silent_state = state_of(to, "cut off");
+    }
+  }
+  if (!is_call) return 0;
+  // A commit may wait for replicas to which nothing is sent.
+  const bool has_peers =
+      attempt != nullptr && attempt->obstacle.kind->name == obstacles::silent_replica.name;
   count_span(operation);
   spans_.push_back({parent, services_[index_of(message.to)], operation, weight, message.at,
                     message.from, message.to, message.key});
-  // A commit may wait for replicas to which nothing is sent.
-  if (!blocked_.empty() && blocked_.back().operation == operation &&
-      blocked_.back().from == message.at) {
-    BlockedAttempt& attempt = blocked_.back();
-    spans_.back().has_peers = attempt.obstacle.kind->name == obstacles::silent_replica.name;
-    const Endpoint& to = world_.endpoint(message.to);
-    if (!to.up() || to.paused() || !world_.connected(message.from, message.to)) {
-      attempt.silent = message.to;
-      attempt.silent_state = state_of(to, "cut off");
-    }
-  }
+  spans_.back().has_peers = has_peers;
   spans_.back().paused = world_.endpoint(message.to).paused();
   return tag(spans_.size() - 1, SpanPart::request);
 }

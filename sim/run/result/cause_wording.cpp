@@ -252,7 +252,8 @@ std::vector<std::string> CauseWording::assumptions(const Episode& of) const {
   if (const Blockage* cause = due_to_driver(of)) {
     const ClientPolicy library = *driver(caller(of, cause->example), cause->service);
     all.push_back("that clients use " + library.name +
-                  habit_of(library, *cause->example.obstacle.kind) + " (client = driver)");
+                  habit_of(library, *cause->example.obstacle.kind) +
+                  " (client = " + (library.client.empty() ? "driver" : library.client) + ")");
   }
   for (OwnerId service = 0; service < scenario_.services.size(); ++service) {
     const ServiceSettings& store = scenario_.services[service];

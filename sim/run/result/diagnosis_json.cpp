@@ -169,7 +169,6 @@ class DiagnosisWriter {
     return record;
   }
 
-  /// Returns the planned stops that account for at least half of an episode of errors.
   summary::StayedDown stayed_down(const StayedDown& of, Time from) const {
     return {name(of.service),
             name(of.store),
@@ -178,9 +177,10 @@ class DiagnosisWriter {
             fmt::format("timeout={} and connect_timeout={}", of.timeout, of.connect_timeout),
             seconds(of.store_outage),
             of.cured_outage ? seconds(*of.cured_outage) : summary::Measured::unknown,
-            of.cured_outage && from + *of.cured_outage + run_.interval() < of.until};
+            of.cured_outage && from + *of.cured_outage + std::chrono::seconds(5) < of.until};
   }
 
+  /// Returns the planned stops that account for at least half of an episode of errors.
   std::optional<summary::StoppedNodes> stopped_nodes(const Episode& of) const {
     if (of.symptom.kind != SymptomKind::errors || is_service(of.of) || !of.delay) return {};
     for (OwnerId i = 0; i < scenario_.services.size(); ++i) {

@@ -171,9 +171,9 @@ class WorkloadReader {
     if (!driver.is_token_aware()) {
       return reading_.problem(
           object.at("contact"),
-          fmt::format(R"(has no effect with "client": "driver", since {} chooses the )"
+          fmt::format(R"(has no effect with "client": "{}", since {} chooses the )"
                       "nodes (remove one of them)",
-                      driver.name));
+                      driver.client.empty() ? "driver" : driver.client, driver.name));
     }
     // Its choice of nodes is a policy that applications can replace.
     settings_.client = ClientMode::failover;

@@ -110,8 +110,7 @@ void ClientLibrary::ended(const PeerRequest& request, const Response* response) 
   Connection* const connection = connection_to(request.node);
   if (connection == nullptr) return;
   --connection->in_flight;
-  // Only a token-aware driver goes on counting a request that another node has answered.
-  if (!connection->role || (request.overtaken && !policy_->is_token_aware())) return;
+  if (!connection->role) return;
   if (response == nullptr) {
     if (connection->last_answer < request.at || policy_->ordered)
       timed_out(*connection, request.at);
@@ -126,6 +125,16 @@ void ClientLibrary::ended(const PeerRequest& request, const Response* response) 
     connection->role.reset();
     closed(*connection, false);
   }
+}
+
+void ClientLibrary::await_straggler(const PeerRequest& request, Replies<Response> replies,
+                                    Duration timeout) {
+  const auto wait = [](Peers* self, PeerRequest slow, Replies<Response> all,
+                       Duration limit) -> Task<> {
+    co_await all.all(limit);
+    self->ended(slow, all.size() > 1 ? &std::next(all.begin())->reply : nullptr);
+  };
+  run_in_background(wait(this, request, std::move(replies), timeout));
 }
 
 EndpointId ClientLibrary::stalled_node() const {

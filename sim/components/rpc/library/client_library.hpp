@@ -16,6 +16,7 @@
 #include "sim/core/flat_map.hpp"
 #include "sim/core/random.hpp"
 #include "sim/core/task.hpp"
+#include "sim/model/exchange.hpp"
 #include "sim/model/request.hpp"
 
 namespace faultline {
@@ -38,6 +39,8 @@ class ClientLibrary : public Peers {
   /// It works like pick(), but waits for up to `wait`.
   Task<std::optional<EndpointId>> wait_for_node(const Request& request, EndpointId tried,
                                                 Duration timeout, Duration wait);
+  /// Another node has answered first. The driver still waits for this one, as `replies` shows it.
+  void await_straggler(const PeerRequest& request, Replies<Response> replies, Duration timeout);
   /// Returns a node whose connection blocks requests, if there is one.
   EndpointId stalled_node() const;
 

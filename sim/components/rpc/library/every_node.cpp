@@ -62,7 +62,10 @@ class EveryNode final : public ClientLibrary {
   Task<> watch(Connection& connection, Duration timeout) {
     for (int failures = 0;;) {
       if (connection.role) {
+        const Time asked = now();
         co_await refresh(connection, since_heartbeat());
+        // A monitor keeps a moving average of the round trip.
+        if (connection.role) connection.distance += ((now() - asked) / 2 - connection.distance) / 5;
       } else {
         co_await open(connection, policy_->connect_timeout.value_or(timeout));
         failures = connection.role ? 0 : failures + 1;
