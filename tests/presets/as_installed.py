@@ -39,14 +39,14 @@ class Drivers(ProgramCase):
         self.assertAlmostEqual(served["latency"]["max"], 40, delta=0.2)
         self.assertAlmostEqual(served["failed"], 100, delta=3)
 
-    def test_a_dead_cache_costs_3_s(self):
+    def test_a_dead_cache_costs_2_s(self):
         crash = {"at": "5s", "crash": {"target": "db/0", "host": True}}
         steps = [{"get": "db", "on_miss": [{"work": "1ms"}]}]
         result = result_of(stack({"model": "cache", "nodes": 1}, crash, steps, "10s"))
-        self.assertAlmostEqual(requests(result)["latency"]["max"], 3, delta=0.05)
+        self.assertAlmostEqual(requests(result)["latency"]["max"], 2, delta=0.05)
 
-    def test_a_driver_gives_up_on_a_silent_router_after_2_s(self):
-        """Of 10 requests/s, only those of the first 2 s can go to the dead router, and every shard
+    def test_a_driver_gives_up_on_a_silent_router_after_5_s(self):
+        """Of 10 requests/s, only those of the first 5 s can go to the dead router, and every shard
         has a leader again within 30 s. No request of the last 30 s fails."""
         for store, fault in (({"preset": "cockroachdb"}, "crash"), ({"preset": "tidb"}, "crash"),
                              ({"preset": "postgres", "shards": 4}, "crash"),
@@ -58,13 +58,12 @@ class Drivers(ProgramCase):
                 *_, last, _all = result_of(scenario)["workloads"]["users"]["phases"].values()
                 self.assertEqual((last["operations"], last["ok"]), (300, 300))
 
-    def test_the_2_s_at_a_router_are_assumed_only_if_they_apply(self):
+    def test_the_driver_at_a_router_is_assumed_only_if_it_applies(self):
         def said(**api):
             return summary_of(stack({"preset": "cockroachdb"}, {"at": "5s", "crash": "db/1"},
                                     duration="20s", **api))
-        self.assertIn("api gives up on a silent router after 2 s (connect_timeout)", said())
-        self.assertNotIn("gives up on", said(timeout="300ms"))
-        self.assertNotIn("gives up on", said(connect_timeout="2s"))
+        self.assertIn("clients use HikariCP with pgJDBC (client = driver)", said())
+        self.assertNotIn("HikariCP", said(client="failover", timeout="300ms"))
 
     def test_a_router_does_not_hang_on_a_dead_leader(self):
         """The failover takes over 20 s, in which 50 reads are for that shard. None may hang."""
@@ -82,7 +81,7 @@ class Drivers(ProgramCase):
     def test_pymongo_waits_for_a_primary_and_retries_once(self):
         """Each write takes 500 ms, so five are in flight when the primary dies."""
         scenario = stack({"preset": "mongodb"}, {"at": "5s", "crash": "db/leader"},
-                         [{"put": "db", "delay": "500ms", "key": "new"}], "30s")
+                         [{"put": "db", "delay": "500ms", "key": "new"}], "30s", client="pymongo")
         served = requests(result_of(scenario))
         self.assertEqual(served["ok"], served["operations"])
         self.assertNotIn("well-tuned", summary_of(scenario))
@@ -90,7 +89,7 @@ class Drivers(ProgramCase):
     def test_no_timeout_of_libpq_ends_a_query_at_a_frozen_server(self):
         pause = {"at": "5s", "for": "8s", "pause": "db/0"}
         scenario = stack({"preset": "postgres", "nodes": 1}, pause, duration="20s", timeout="1s",
-                         pool_size=1)
+                         pool_size=1, client="psycopg_pool")
         served = requests(result_of(scenario))
         self.assertEqual(served["ok"], served["operations"])
         self.assertAlmostEqual(served["latency"]["max"], 8, delta=0.2)
@@ -101,7 +100,8 @@ class Drivers(ProgramCase):
 
         def lost(**store):
             result = result_of(stack({"preset": "postgres", **store}, pause,
-                                     [{"put": "db", "key": "new"}], pool_size=10))
+                                     [{"put": "db", "key": "new"}], pool_size=10,
+                                     client="psycopg_pool"))
             return result["services"]["db"]["phases"]["all"]["lost_writes"]
         self.assertGreaterEqual(lost(), 10)
         self.assertEqual(lost(demotion_time="0s"), 0)
@@ -110,7 +110,7 @@ class Drivers(ProgramCase):
         """The promotion comes after 5 to 7 s. Waiting for the master again would take 10 s."""
         pause = {"at": "5s", "for": "30s", "pause": "db/leader"}
         result = result_of(stack({"preset": "redis", "election_timeout_min": "5s"}, pause,
-                                 duration="30s"))
+                                 duration="30s", client="redis-py"))
         self.assertLess(requests(result)["outage"]["longest"], 8)
 
     def test_an_alb_gives_up_on_a_silent_target_after_10_s(self):
