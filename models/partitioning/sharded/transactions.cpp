@@ -14,6 +14,7 @@
 // A transaction aborts if one of its rows begins to move before its commit. From the commit on, the
 // move waits for the transaction.
 #include <algorithm>
+#include <chrono>
 #include <ranges>
 #include <utility>
 
@@ -32,6 +33,8 @@ bool is_refusal(const Response& answer) { return answer.outcome == Outcome::fail
 Task<Response> Sharded::transact(Request request) {
   const Statement* const statement = statement_in(request);
   if (statement == nullptr) {
+    // A real gateway keeps its locks for the next try. Ours releases them, and so has to back off.
+    BackoffSequence backoff({.base = std::chrono::milliseconds(10)});
     for (std::int64_t retries = 0;; ++retries) {
       // A procedure of one row is a single statement, which its shard runs as it would a put.
       Task<Response> attempt =
@@ -43,6 +46,7 @@ Task<Response> Sharded::transact(Request request) {
       if (response.error != Error::conflict || retries >= parameters_.conflict_retries ||
           context_.elapsed() >= request.deadline)
         co_return response;
+      co_await Sleep(context_.endpoint(), backoff.next(context_.random()), resources::backoff);
     }
   }
   request.map = 0;

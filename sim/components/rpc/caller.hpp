@@ -133,6 +133,7 @@ class Caller {
   std::optional<RetryBudget> budget_;
   std::optional<CircuitBreaker> breaker_;
   std::optional<HedgingDelay> hedging_;
+  double hedges_owed_ = 0;  ///< It has sent this many more hedges than its reads have paid for.
   std::unique_ptr<Driver> driver_;  ///< of an upstream that has one; it takes all calls
   bool stamps_writes_;  ///< The store's drivers do, and so does any other kind of client.
   const FrontDoor* front_door_;

@@ -15,6 +15,10 @@ namespace faultline {
 namespace {
 
 constexpr int max_hops = 4;
+/// While latency rises, its quantile lags, and hedging every read would overload the service. So
+/// hedges have a budget, as in Finagle: this multiple of their share, and a burst beyond that.
+constexpr double hedge_margin = 1.1;
+constexpr double hedge_burst = 20;
 constexpr ResourceKind api_latency{"api_latency", "latency of the API", resources::timer};
 
 }  // namespace
@@ -319,8 +323,10 @@ Task<> RpcCall::send_hedged() {
   }
   if (answered) co_return;
   // Tied requests stand in two queues: that one is full says nothing of the other.
-  const std::optional<EndpointId> second = twin || replies_->size() > 0 ? twin : choose_rival();
+  const bool may_add = replies_->size() == 0 && caller_.hedges_owed_ < hedge_burst;
+  const std::optional<EndpointId> second = twin || !may_add ? twin : choose_rival();
   if (!second) co_return;
+  if (caller_.hedging_) ++caller_.hedges_owed_;
   emit(EventKind::call_hedged);
   sent_[sent_count_++] = {*second, now(), true, no_endpoint, library_ == nullptr};
   if (twin) request_.set(&Particulars::twin, sent_[0].node);
@@ -378,7 +384,11 @@ bool RpcCall::keeps_waiting() {
 /// Tells node selection how the try ended. A successful response ends the call; null if there is
 /// none.
 [[gnu::always_inline]] inline const Response* RpcCall::end_try() {
-  if (caller_.hedging_ && request_.reads()) caller_.hedging_->observe(now() - sent_[0].at);
+  if (caller_.hedging_ && request_.reads()) {
+    caller_.hedging_->observe(now() - sent_[0].at);
+    const double paid = hedge_margin * (1 - *caller_.settings_.hedge_quantile);
+    caller_.hedges_owed_ = std::max(caller_.hedges_owed_ - paid, 0.0);
+  }
   const Response* success = nullptr;
   const PeerRequest* straggler = nullptr;
   for (const PeerRequest& sent : std::span(sent_.data(), sent_count_)) {
