@@ -47,7 +47,8 @@ class Drivers(ProgramCase):
 
     def test_a_driver_gives_up_on_a_silent_router_after_5_s(self):
         """Of 10 requests/s, only those of the first 5 s can go to the dead router, and every shard
-        has a leader again within 30 s. No request of the last 30 s fails."""
+        has a leader again within 30 s. No request of the last 30 s fails. One query can hang on the
+        connection that was in use, and counts in every phase until it times out."""
         for store, fault in (({"preset": "cockroachdb"}, "crash"), ({"preset": "tidb"}, "crash"),
                              ({"preset": "postgres", "shards": 4}, "crash"),
                              ({"preset": "cockroachdb"}, "pause")):
@@ -56,7 +57,8 @@ class Drivers(ProgramCase):
                 scenario["faults"].append({"at": "40s", "label": "later",
                                            "clock": {"target": "api/0", "step": "1ns"}})
                 *_, last, _all = result_of(scenario)["workloads"]["users"]["phases"].values()
-                self.assertEqual((last["operations"], last["ok"]), (300, 300))
+                self.assertEqual(last["ok"], 300)
+                self.assertIn(last["operations"], (300, 301))
 
     def test_the_driver_at_a_router_is_assumed_only_if_it_applies(self):
         def said(**api):
@@ -74,7 +76,7 @@ class Drivers(ProgramCase):
         self.assertEqual(served["ok"] + served["failed"], served["operations"])
 
     def test_a_full_pool_is_blamed_on_what_holds_calls_behind_the_routers(self):
-        """The dead router holds threads for 4 s at most, and TiKV elects no leader in 10 s."""
+        """The dead router holds threads for 5 s, and TiKV elects no leader in 10 s."""
         episode = typed("app+tidb --crash db/1 --duration 40s")["diagnosis"]["episodes"][0]
         self.assertEqual(episode["causes"][0]["reason"], "detection")
 
@@ -114,9 +116,11 @@ class Drivers(ProgramCase):
         self.assertLess(requests(result)["outage"]["longest"], 8)
 
     def test_an_alb_gives_up_on_a_silent_target_after_10_s(self):
+        """Only a request on a connection that was open waits longer, and there are few of those."""
         result = typed("alb+app --partition app/0@3s+40s --duration 20s --load 20/s "
-                       "--set clients.timeout=90s")
-        self.assertLess(requests(result)["latency"]["max"], 11)
+                       "--set clients.timeout=90s --out out")
+        rows = map(json.loads, Path("out/history.jsonl").read_text("utf-8").splitlines())
+        self.assertIn(sum(row["completed"] - row["intended"] > 11e9 for row in rows), range(1, 5))
         self.assertLess(requests(result)["ok"], 0.8 * requests(result)["operations"])
 
 

@@ -32,6 +32,8 @@ function keyPaths(value, at = '') {
   if (/\/(classes|witness|violations|flows|(verbose_)?notes)$/.test(at)) return [at];
   // Release 0.9 has no such findings and tables, as earlier-releases.md says.
   if (['median_rise', 'slowest_hop', 'causes'].includes(value.id)) return [];
+  // A router no longer derives this default, as upgrading.md says.
+  delete value.router_connect_timeout;
   const shared = Array.isArray(value) || at.endsWith('/phases');
   const below = Object.entries(value).flatMap(([key, member]) =>
     keyPaths(member, `${at}/${shared ? '*' : key}`),

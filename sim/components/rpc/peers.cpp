@@ -70,7 +70,11 @@ bool Peers::take_from_pool(EndpointId node) {
 
 Task<bool> Peers::connect(EndpointId node, Duration limit) {
   const bool tests = policy_->test_after.has_value();
-  const Duration own = std::min(policy_->test_timeout, policy_->connect_timeout.value_or(limit));
+  // With sentinels, connect_timeout is that of a sentinel.
+  const Duration own =
+      policy_->discovery == ClientPolicy::Discovery::sentinel
+          ? limit
+          : std::min(policy_->test_timeout, policy_->connect_timeout.value_or(limit));
   const Time deadline = now() + std::min(own, limit);
   opening(node);
   TcpLayer* const tcp = tests ? nullptr : TcpLayer::of(client_.world());
@@ -102,11 +106,13 @@ Transport* Peers::shared_connection(EndpointId node) const {
   return tcp != nullptr && policy_->multiplexes() ? tcp->connect(client_.id(), node) : nullptr;
 }
 
-/// A node that is only slow is waited for, even if another request has had it marked down.
+/// A node that is only slow is waited for, even if another request has had it marked down. So is a
+/// paused one by a router that could only fail the request.
 bool Peers::is_broken(const PeerRequest& request) {
   const Duration waited = now() - request.at;
-  const auto is_silent = [this](EndpointId node) {
-    return is_unreachable(node) || is_paused(node);
+  const auto is_silent = [&](EndpointId node) {
+    return !client_.world().endpoint(node).up() || is_unreachable(node) ||
+           (is_paused(node) && (request.is_held || policy_->silence_timeout));
   };
   if (policy_->interrupts) {
     if (is_down(request.leader) && is_silent(request.leader)) return true;

@@ -24,6 +24,7 @@ struct PeerRequest {
   Time at;
   bool reads = false;
   EndpointId leader = no_endpoint;  ///< The node would forward it there.
+  bool is_held = false;             ///< A router would hold it and send it again.
   bool chosen = false;              ///< The candidates chose this node.
 };
 

@@ -272,7 +272,7 @@ Task<bool> RpcCall::connect() {
   if (peers_->take_connection(node)) co_return true;
   inquire_if_traced(node);
   const PeerRequest handshake{node, now(), request_.reads()};
-  const bool is_open = co_await peers_->connect(node, time_left());
+  const bool is_open = co_await peers_->connect(node, try_timeout());
   if (is_open) co_return true;
   if (blocked_ == 0) inquire(node, false);
   peers_->ended(handshake, nullptr);
@@ -294,6 +294,7 @@ void RpcCall::send(EndpointId twin, bool cancellable) {
   const EndpointId node = sent_[0].node;
   sent_[0].at = now();
   sent_[0].reads = request_.reads();
+  sent_[0].is_held = options_.leader_timeout > Duration::zero() && is_repeatable();
   sent_count_ = 1;
   is_broken_ = false;
   sent_[0].leader = peers_->down().empty() ? no_endpoint : peers_->leader_behind(node);
@@ -328,7 +329,8 @@ Task<> RpcCall::send_hedged() {
   if (!second) co_return;
   if (caller_.hedging_) ++caller_.hedges_owed_;
   emit(EventKind::call_hedged);
-  sent_[sent_count_++] = {*second, now(), true, no_endpoint, library_ == nullptr};
+  sent_[sent_count_++] = {
+      .node = *second, .at = now(), .reads = true, .chosen = library_ == nullptr};
   if (twin) request_.set(&Particulars::twin, sent_[0].node);
   peers_->sending(*second, true);
   peers_->take_connection(*second);

@@ -98,7 +98,8 @@ const BlockedAttempt* decisive_attempt(const ChargeLedger& ledger, const Operati
 class PoolHolders {
  public:
   PoolHolders(const Run& run, const Episode& episode) : run_(run) {
-    const auto add = [](Attempts& own, const BlockedAttempt& attempt) {
+    const auto add = [this](Attempts& own, const BlockedAttempt& attempt) {
+      every_[&own].push_back(&attempt);
       if (own.empty() || attempt.to > own.back()->to) own.push_back(&attempt);
     };
     for (const BlockedAttempt& each : run.blocked_attempts()) {
@@ -140,10 +141,24 @@ class PoolHolders {
     if (next == all.begin()) return {};
     // A breaker is right to stay open if its next probe is blocked too.
     if (is_guard ? next == all.end() : at > std::max(next[-1]->to, held_[service])) return {};
-    return as_of(*next[-1], at);
+    return as_of(next[-1]->silent != no_endpoint ? typical_beside(*next[-1], all, at) : *next[-1],
+                 at);
   }
 
  private:
+  /// A few calls can hang for good while others fill the pool. Then the median holder stands for
+  /// all.
+  const BlockedAttempt& typical_beside(const BlockedAttempt& hung, const Attempts& of, Time at) {
+    const BlockedAttempt*& median = medians_[{&of, at.time_since_epoch() / run_.interval()}];
+    if (median == nullptr) {
+      Attempts holders = every_[&of];
+      std::erase_if(holders, [at](const auto* each) { return each->from > at || each->to < at; });
+      median = holders.empty() ? &hung : holders[holders.size() / 2];
+    }
+    return median->silent == hung.silent && median->obstacle.kind == hung.obstacle.kind ? hung
+                                                                                        : *median;
+  }
+
   /// A holder may outlast the obstacle that it met, which then explains no later request.
   BlockedAttempt as_of(BlockedAttempt holder, Time at) {
     const auto has_fault = [this](Time time) {
@@ -175,6 +190,10 @@ class PoolHolders {
   /// These hold places in the pools towards a service, and in its own. They ascend by start and by
   /// end.
   std::map<std::size_t, Attempts> towards_, within_;
+  std::map<const Attempts*, Attempts>
+      every_;  ///< It also has those that end before an earlier one.
+  std::map<std::pair<const Attempts*, std::int64_t>, const BlockedAttempt*>
+      medians_;  ///< by interval
   std::map<std::size_t, Time> held_;
 };
 

@@ -75,6 +75,7 @@ Json schema_of_parameter(const ParameterInfo& info) {
         const Json names = {{"type", "array"}, {"items", schema}};
         const Json counts = {{"type", "object"}, {"additionalProperties", {{"type", "integer"}}}};
         schema = {{"anyOf", {schema, names, counts}}};
+        if (!info.choices.empty()) schema["anyOf"].back() = choice_of(info, sentence);
       }
       break;
     case ParameterKind::choice:

@@ -103,7 +103,8 @@ class Pools(Case):
         self.assertEqual(self.episode()["limit"]["of"], "bouncer")
 
     def test_settings_without_effect_are_refused(self):
-        for settings, key, text in (({"pool_timeout": "1s"}, "pool_timeout", "set pool_size"),
+        for settings, key, text in (({"pool_timeout": "1s", "client": "failover"}, "pool_timeout",
+                                     "set pool_size"),
                                     ({"connection_limit": 5}, "connection_limit", '"pool_size"'),
                                     ({"pools": {"bd": 5}}, "pools", 'no step names "bd"'),
                                     ({"pools": {"db": 0}}, "pools", "1 or more")):

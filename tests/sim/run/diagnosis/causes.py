@@ -132,7 +132,7 @@ class Causes(ProgramCase):
 
     def test_a_pool_hangs_on_a_dead_leader_after_the_failover(self):
         services = {"api": application({"put": "db"}, pool_size=5, pool_timeout="5s",
-                                       timeout="100s", client="driver"),
+                                       timeout="100s", connect_timeout="2s", client="psycopg_pool"),
                     "db": {"preset": "postgres"}}
         crash = {"at": "20s", "crash": {"target": "db/leader", "host": True}}
         episode = episodes(design(services, "api", crash, duration="140s", rate="20/s",
