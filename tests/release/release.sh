@@ -47,6 +47,8 @@ corrected+='|^a087afff/(sweep|design|changed|what-if|versus|isolation)$'
 corrected+='|^a087afff/(run|printed.json|trials|comparison|large|driver|resharded)$'
 # The last two corrections also change these results of the releases before.
 corrected+='|^(bc7e1781|88df4c64|e31d5155)/(sweep|printed.json)$'
+# Calls to a queue and to shards draw other random numbers since all calls share one loop.
+corrected+='|^a115e82f/design$|/(tenants|regional)$'
 
 # kept WHAT OLD NEW...: all that each OLD has, its NEW has too.
 kept() { node "$here/compare.mjs" "$@" > missing 2>&1 || complain "$2: $(< missing)"; }

@@ -92,6 +92,8 @@ class Backend::Turn final : public Candidates {
 
   bool can_fail_over() const override {
     if (reaction() != Reaction::next) return false;
+    // A connect that has timed out goes to another server only where a rule says so.
+    if (failure_ == Failure::timeout && !rules().on_timeout) return false;
     const bool knows_refusals = backend_.caller_.health() != nullptr || rules().on_refused;
     return knows_refusals && has_other_server();
   }

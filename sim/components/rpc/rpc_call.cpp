@@ -316,8 +316,15 @@ Task<> RpcCall::send_hedged() {
       twin ? settings.tie_after : caller_.hedging_delay(request_, try_timeout());
   send(twin.value_or(no_endpoint), twin || (delay && settings.cancels));
   if (!delay) co_return;
-  const bool answered = co_await replies_->until(1, *delay);
-  wait_left_ -= *delay;
+  bool answered = false;
+  // While the budget is used up, a slow read asks for it again after ever longer pauses.
+  for (Duration pause = *delay; pause < wait_left_; pause *= 2) {
+    answered = co_await replies_->until(1, pause);
+    wait_left_ -= pause;
+    if (replies_->size() > 0 || caller_.hedges_owed_ < hedge_burst ||
+        pause > peers_->check_period())
+      break;
+  }
   if (answered && twin) {
     if (library_ == nullptr) candidates_->ended(*twin, Ending::not_asked, Duration::zero());
     caller_.windows_.leave(*twin);
@@ -509,14 +516,16 @@ std::optional<Duration> RpcCall::next_attempt(Tries& tries) {
   return *pause + tries.backoff.next(caller_.random_);
 }
 
-/// A driver finds the node for a write by itself, and a monitor rules out a node that is down.
+/// A driver finds the node for a write by itself, and a router that can hold the request does not
+/// send it to a node that is down.
 std::optional<EndpointId> RpcCall::redirect() const {
   if (!replies_ || (library_ != nullptr && !request_.reads())) return std::nullopt;
   for (const auto& answer : *replies_) {
     const auto node = redirect_in(answer.reply);
     if (!node) continue;
     if (redirects_to_leader(answer.reply) || library_ != nullptr)
-      return peers_->policy().interrupts && peers_->is_down(*node) ? std::nullopt : node;
+      return options_.leader_timeout > Duration::zero() && peers_->is_down(*node) ? std::nullopt
+                                                                                  : node;
     if (candidates_->can_fail_over()) continue;
     return peers_->is_down(*node) && !request_.particulars().last_resort ? answer.from : *node;
   }

@@ -139,7 +139,7 @@ class Causes(ProgramCase):
                                   timeout="10s"))[0]
         stages = {each["reason"]: each["length"] for each in episode["reasons"]}
         self.assertLess(stages["detection"], 33)  # the lock's ttl is 30 s
-        self.assertAlmostEqual(sum(stages.values()), 100, delta=1)
+        self.assertAlmostEqual(sum(stages.values()), 100 + 2, delta=1)  # then a connect
         self.assertEqual(next(iter(self.causes(episode))), ("hung_pool", "api", "timeout"))
 
     def test_a_service_gives_up_on_a_slow_one(self):
