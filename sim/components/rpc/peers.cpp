@@ -13,7 +13,7 @@ namespace faultline {
 namespace {
 
 /// When Linux first retransmits, at or after `from`, a packet that it sent at `sent`.
-Time retransmission(Time sent, Time from) {
+Time next_retransmission(Time sent, Time from) {
   for (Duration pause = std::chrono::milliseconds(200); sent < from;
        pause = std::min<Duration>(2 * pause, std::chrono::seconds(120))) {
     sent += pause;
@@ -124,7 +124,7 @@ bool Peers::is_broken(const PeerRequest& request) {
   }
   if (is_unreachable(request.node)) return waited >= TcpSettings().timeout;
   const Time restarted = client_.world().endpoint(request.node).since();
-  return restarted > request.at && now() >= retransmission(request.at, restarted);
+  return restarted > request.at && now() >= next_retransmission(request.at, restarted);
 }
 
 bool Peers::suspends_timeout(EndpointId node) const {

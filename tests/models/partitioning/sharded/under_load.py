@@ -53,7 +53,9 @@ class LawsOfLoad(LawCase):
         self.assert_restart_leaves_no_trace(design, design.capacity / 10, crash=5, later=50, end=55,
                                             order=sorted if design.preset == "mongodb" else list)
         # A single append can be 50 ms late even before any fault, so the maximum shows no trace.
-        self.assertLess(design.db["phases"]["during later"]["replication_lag_mean"], 0.005)
+        was, now = (design.db["phases"][each]["replication_lag_mean"]
+                    for each in ("before", "during later"))
+        self.assertLess(now, 2 * was)
 
     @law
     def test_a_backlog_drains_at_the_apply_rate_less_the_write_rate(self, design):
