@@ -14,10 +14,12 @@ import {closeBrowser, needsServer, openPage, program, root, startLab, stateOf} f
 
 const read = (...path) => readFileSync(join(...path), 'utf8');
 const presets = Object.fromEntries(
-  readdirSync(join(root, 'presets')).map((name) => [
-    basename(name, '.json'),
-    JSON.parse(read(root, 'presets', name)),
-  ]),
+  readdirSync(join(root, 'presets'))
+    .filter((file) => file.endsWith('.json'))
+    .map((name) => [
+      basename(name, '.json'),
+      JSON.parse(read(root, 'presets', name)),
+    ]),
 );
 const catalog = {presets, parts: JSON.parse(read(root, 'tools/starters/parts.json'))};
 const partsOf = (chain) => chain.split('+').map((key) => build().part(key));
