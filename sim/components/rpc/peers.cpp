@@ -12,6 +12,9 @@
 namespace faultline {
 namespace {
 
+/// A keep-alive closes a router's connection to a paused replica (Vitess: 10 s, and 10 s more).
+constexpr Duration router_keep_alive = std::chrono::seconds(20);
+
 /// When Linux first retransmits, at or after `from`, a packet that it sent at `sent`.
 Time next_retransmission(Time sent, Time from) {
   for (Duration pause = std::chrono::milliseconds(200); sent < from;
@@ -107,12 +110,13 @@ Transport* Peers::shared_connection(EndpointId node) const {
 }
 
 /// A node that is only slow is waited for, even if another request has had it marked down. So is a
-/// paused one by a router that could only fail the request.
+/// paused one by a router that could only fail the request, for a while.
 bool Peers::is_broken(const PeerRequest& request) {
   const Duration waited = now() - request.at;
   const auto is_silent = [&](EndpointId node) {
     return !client_.world().endpoint(node).up() || is_unreachable(node) ||
-           (is_paused(node) && (request.is_held || policy_->silence_timeout));
+           (is_paused(node) &&
+            (request.is_held || policy_->silence_timeout || waited >= router_keep_alive));
   };
   if (policy_->interrupts) {
     if (is_down(request.leader) && is_silent(request.leader)) return true;

@@ -13,7 +13,7 @@ namespace faultline {
 namespace {
 
 /// A driver that does recover can need this long to follow a failover.
-constexpr Duration usual_lag = std::chrono::seconds(15);
+constexpr Duration driver_lag = std::chrono::seconds(15);
 /// The driver has to explain this share of the affected requests.
 constexpr double min_share = 1.0 / 3;
 
@@ -47,8 +47,8 @@ std::optional<StayedDown> find_stayed_down(const Run& run, const Episode& episod
   }
   const Duration length =
       episode.symptom.outage > Duration::zero() ? episode.symptom.outage : episode.length();
-  if (!driver || episode.symptom.kind != SymptomKind::errors || back + usual_lag > end ||
-      length < usual_lag)
+  if (!driver || episode.symptom.kind != SymptomKind::errors || back + driver_lag > end ||
+      length < driver_lag)
     return std::nullopt;
   // A connect has to end well before the request does, or no second host is tried.
   const bool has_deadlines =
