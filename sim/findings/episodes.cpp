@@ -9,7 +9,7 @@ using summary::Event;
 bool has_setting(const Event& event) { return !event.setting.empty(); }
 
 Sentences stayed_down_text(const summary::StayedDown& of) {
-  const Sentences text =
+  Sentences text =
       fmt::format("{} {}, but {}, which uses {}, stayed down: {}.", of.store,
                   of.store_outage > 0 ? "was back after " + wording::duration(of.store_outage)
                                       : "could still serve",
